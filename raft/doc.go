@@ -35,18 +35,18 @@
 // extended. This package connects it to goroutines, time, disks and the network:
 //
 //	raft.go       the course's API: Make, Start, Kill
-//	loop.go       the driver: take events, step, write, send, apply
-//	mailbox.go    the queue of events
-//	waiter.go     the callers that wait for the results of events
+//	mailbox.go    the queue of events, and the callers that wait for their results
+//	loop.go       the driver: step, write, send, apply
 //	rpc.go        requests to and from other peers
-//	write.go      the write, and a leader's background write
-//	apply.go      delivery to the service
+//	apply.go      delivery on applyCh
 //	snapshot.go   the course's API: Snapshot
 //	persister.go  the course's Persister
+//	storage.go    what a Persister stores its data on
 //	recover.go    how Make continues from the disk
 //
-// The files extra_*.go go beyond the course, and so do the internal packages: journal has the
-// records on the disk, and identity refuses wrong addresses, disks and settings.
+// Package internal/journal has the records on the disk. The files extra_*.go go beyond the course,
+// and so does internal/identity, which refuses wrong addresses, disks and settings. extra_driver.go
+// lists the extensions of the driver, and where each takes part in its four steps.
 //
 // A leader sends its own entries while it writes them, and does not count itself before they are
 // durable: with a slow disk and fast followers, commands are committed without it.

@@ -80,7 +80,7 @@ func (h *byHand) do(inputs ...any) (waiters []*waiter) {
 	synctest.Wait()
 	batch := h.posted()
 	for _, in := range inputs {
-		w := &waiter{wake: make(chan bool, 1), period: h.rf.mailbox.period.Load()}
+		w := h.rf.mailbox.newWaiter()
 		waiters, batch = append(waiters, w), append(batch, event{in, w})
 	}
 	_, goesOn := h.turn(h.now, batch)
@@ -88,12 +88,14 @@ func (h *byHand) do(inputs ...any) (waiters []*waiter) {
 	state := func() []any {
 		answers := 0
 		for _, w := range waiters {
-			answers += len(w.wake)
+			if w.answered() {
+				answers++
+			}
 		}
-		return []any{answers, *h.node, h.node.Deadline(), h.identity.Err(), h.snapshotIO,
-			h.writing,
-			len(h.starts), len(h.requests), len(h.snapshots), len(h.reads), len(h.changes),
-			h.transfer, h.published}
+		x := h.extra
+		return []any{answers, *h.node, h.node.Deadline(), x.headers.Err(), x.spools, x.disk.writing,
+			len(h.starts), len(h.requests), len(h.snapshots), len(x.reads.waiting),
+			len(x.changes.waiting), x.changes.transfer, h.published}
 	}
 	before := state()
 	synctest.Wait()
@@ -108,7 +110,7 @@ func (h *byHand) after(d time.Duration) {
 }
 
 func (h *byHand) reply(from int, m consensus.Message) {
-	h.rf.mailbox.post(consensus.Receive{From: from, Msg: m})
+	h.rf.notify(response{from: from, reply: m})
 	h.do()
 }
 
@@ -129,8 +131,6 @@ func (h *byHand) acknowledge() {
 	}
 	h.rf.applier.lastSent.Store(int64(last))
 }
-
-func (w *waiter) answered() bool { return len(w.wake) > 0 }
 
 func heartbeat(leader int) consensus.Receive {
 	return consensus.Receive{From: leader,
@@ -169,8 +169,9 @@ func TestEachCallerOfABatchGetsItsOwnAnswerOnce(t *testing.T) {
 		for _, w := range ws {
 			require.True(t, w.answered())
 		}
-		require.Zero(t, len(h.starts)+len(h.requests)+len(h.snapshots)+len(h.reads)+len(h.changes))
-		require.Nil(t, h.transfer)
+		require.Zero(t, len(h.starts)+len(h.requests)+len(h.snapshots))
+		require.Zero(t, len(h.extra.reads.waiting)+len(h.extra.changes.waiting))
+		require.Nil(t, h.extra.changes.transfer)
 	})
 }
 
@@ -223,8 +224,8 @@ func TestLeaderWaitsForItsDiskOnlyOnceNothingElseGoesOn(t *testing.T) {
 	}
 }
 
-// newWaiter returns a waiter that no period wakes. A second answer blocks, and fails the test.
-func newWaiter() *waiter { return &waiter{wake: make(chan bool, 1)} }
+// newWaiter returns a waiter whose period never ends. A second answer panics.
+func newWaiter() *waiter { return &waiter{done: make(chan struct{}), period: context.Background()} }
 
 func TestPausedMachineHasNoHungDisk(t *testing.T) {
 	withHand(t, &memory{}, func(h *byHand) {
@@ -246,14 +247,14 @@ func TestOnlyItsOwnEndCompletesABackgroundWrite(t *testing.T) {
 		h.lead()
 		h.do(consensus.Propose{})
 		h.acknowledge()
-		earlier := h.writing
+		earlier := h.extra.disk.writing
 		h.do(consensus.Propose{})
-		require.Same(t, earlier, h.writing, "there is one write at a time")
+		require.Same(t, earlier, h.extra.disk.writing, "there is one write at a time")
 		require.True(t, h.do(consensus.Compact{Index: 1})[0].answered())
 		h.do(consensus.Propose{})
-		h.rf.mailbox.post(earlier)
+		h.rf.notify(earlier)
 		h.do()
-		require.NotNil(t, h.writing)
+		require.NotNil(t, h.extra.disk.writing)
 		require.Equal(t, 1, h.rf.Status().Unwritten)
 	})
 }
@@ -283,7 +284,7 @@ func TestEachWaitForTheDiskIsWatched(t *testing.T) {
 		},
 		"the mark of a loss": func(h *byHand, disk *hangingStorage) {
 			disk.next.Store("Replace")
-			_ = h.markDiskLost()
+			_ = h.extra.disk.saveIdentity(h.extra.headers.MarkLost())
 		},
 	} {
 		for _, killed := range []bool{false, true} {
@@ -294,16 +295,16 @@ func TestEachWaitForTheDiskIsWatched(t *testing.T) {
 				disk.next.Store("Sync")
 				go func() {
 					time.Sleep(h.rf.config.DiskTimeout - 1)
-					assert.True(t, h.rf.mailbox.serving(), name)
+					assert.NoError(t, h.rf.unavailable(), name)
 					if killed {
 						h.rf.Kill()
 					}
 					time.Sleep(2 * time.Nanosecond)
-					assert.False(t, h.rf.mailbox.serving(), name)
+					assert.Error(t, h.rf.unavailable(), name)
 				}()
 				wait(h, disk)
 				time.Sleep(hangTime)
-				require.Equal(t, !killed, h.rf.mailbox.serving(), name)
+				require.Equal(t, !killed, h.rf.unavailable() == nil, name)
 				suspensions := 1
 				if killed {
 					suspensions = 0
@@ -356,7 +357,7 @@ func TestWhichReadsAreForwarded(t *testing.T) {
 			other.rf.me = 2
 			other, err := other.rf.restore(MakePersister())
 			require.NoError(t, err)
-			return forwardedRead{&readArgs{2, other.identity.Header(0)}}
+			return forwardedRead{&readArgs{2, other.extra.headers.Header(0)}}
 		},
 	} {
 		withHand(t, &memory{}, func(h *byHand) {
@@ -375,8 +376,8 @@ func TestRemovedServerRefusesAConfirmedRead(t *testing.T) {
 	withHand(t, &memory{}, func(h *byHand) {
 		finish := func(reply readReply) *waiter {
 			w := newWaiter()
-			h.unconfirmed.waiters[1] = w
-			h.rf.mailbox.post(confirmedRead{1, reply})
+			h.extra.reads.unconfirmed[1] = w
+			h.rf.notify(confirmedRead{1, reply})
 			h.do()
 			require.True(t, w.answered())
 			return w
@@ -419,11 +420,10 @@ func (c *Canned) AppendEntries(_ *consensus.AppendEntriesArgs, r *consensus.Appe
 
 func TestEachCallEndsWithOneEventOfItsKind(t *testing.T) {
 	request := &consensus.AppendEntriesArgs{Term: 1}
-	failed := consensus.RequestFailed{To: 1, Msg: request}
-	whole := consensus.AppendEntriesReply{Term: 1, Header: "h"}
+	failed := response{from: 1, request: request}
+	whole := consensus.AppendEntriesReply{Term: 1}
 	for reply, want := range map[*consensus.AppendEntriesReply]any{
-		nil: failed, {}: failed, {Header: "h"}: refusal{failed, "h"},
-		&whole: consensus.Receive{From: 1, Msg: &whole},
+		nil: failed, {}: failed, &whole: response{1, request, &whole},
 	} {
 		withHand(t, &memory{}, func(h *byHand) {
 			net := labrpc.NewNetwork(labrpc.Options{})
@@ -432,9 +432,9 @@ func TestEachCallEndsWithOneEventOfItsKind(t *testing.T) {
 				server := labrpc.MakeServer()
 				server.AddService(labrpc.MakeService(&Canned{*reply}))
 				net.AddServer(1, server)
-				h.rf.peers[1] = net.Dial(0, 1)
 			}
-			call(h.rf, 1, "Canned.AppendEntries", request, new(consensus.AppendEntriesReply))
+			call(h.rf, net.Dial(0, 1), 1, "Canned.AppendEntries", request,
+				new(consensus.AppendEntriesReply))
 			time.Sleep(time.Minute)
 			require.Equal(t, []event{{input: want}}, h.posted())
 		})
@@ -466,7 +466,7 @@ func TestKillEndsTheBatch(t *testing.T) {
 		time.AfterFunc(time.Millisecond, h.rf.Kill)
 		require.False(t, h.do(heartbeat(1))[0].answered())
 		require.Empty(t, h.roles)
-		h.publish(&consensus.Output{}, trigger{})
+		h.publish()
 		require.Equal(t, Status{VotedFor: -1, Leader: -1}, h.rf.Status())
 		require.False(t, h.rf.mailbox.Post(event{}), "the mailbox is open")
 		h.rf.fail(errBroken)
@@ -479,12 +479,12 @@ func TestKillEndsTheBatch(t *testing.T) {
 func TestRefusalCountsInItsOwnBatch(t *testing.T) {
 	withHand(t, &memory{}, func(h *byHand) {
 		h.lead()
-		h.rf.mailbox.post(refusal{consensus.RequestFailed{To: 1}, "malformed"})
+		h.rf.notify(response{from: 1, reply: &consensus.TimeoutNowReply{Header: "malformed"}})
 		h.do()
 		require.Equal(t, 1, h.count("malformed header"))
 		require.Equal(t, Leader, h.rf.Status().Role)
-		h.rf.mailbox.post(refusal{consensus.RequestFailed{To: 0, Msg: &consensus.TimeoutNowArgs{}},
-			h.identity.Header(1)})
+		h.rf.notify(response{0, &consensus.TimeoutNowArgs{},
+			&consensus.TimeoutNowReply{Header: h.extra.headers.Header(1)}})
 		h.do()
 		require.ErrorIs(t, h.rf.Err(), ErrIdentity, "it has called itself")
 	})
@@ -507,14 +507,19 @@ func TestMembersFollowEachNoticeOfRemoval(t *testing.T) {
 // The order of a peer's calls must not depend on the scheduler.
 func TestEachCallBeginsAtOnce(t *testing.T) {
 	withHand(t, &memory{}, func(h *byHand) {
-		var want []event
+		var want []consensus.Message
 		for _, m := range []consensus.Message{&consensus.RequestVoteArgs{},
 			&consensus.AppendEntriesArgs{}, &consensus.InstallSnapshotArgs{},
 			&consensus.TimeoutNowArgs{}} {
-			h.rf.startCall(1, m) // which has no end
-			want = append(want, event{input: consensus.RequestFailed{To: 1, Msg: m}})
+			out := &consensus.Output{Messages: []consensus.Send{{To: 1, Msg: m}}} // 1 has no end
+			require.NoError(t, h.send(out))
+			want = append(want, m)
 		}
-		require.Equal(t, want, h.posted())
+		got := h.posted()
+		require.Len(t, got, len(want))
+		for i, e := range got {
+			require.IsType(t, want[i], e.input.(response).request)
+		}
 	})
 }
 
@@ -532,7 +537,7 @@ func TestFailedBackgroundWriteIsTheLast(t *testing.T) {
 			}
 			time.Sleep(time.Second)
 			require.ErrorIs(t, h.rf.Err(), errBroken)
-			require.NoError(t, h.markDiskLost())
+			require.NoError(t, h.extra.disk.saveIdentity(h.extra.headers.MarkLost()))
 			require.Equal(t, []int{1, size}, []int{h.rf.Status().Unwritten, disk.StateSize()})
 		})
 	}
@@ -553,17 +558,20 @@ func (s *lateFailure) Sync() error {
 func TestEachEventStepsTheNodeAtOnce(t *testing.T) {
 	withHand(t, &memory{}, func(h *byHand) {
 		h.lead()
-		h.writing = &backgroundWrite{}
-		for _, in := range []any{h.writing, heartbeat(0), refusal{}, loadEnded{},
+		h.extra.disk.writing = &backgroundWrite{}
+		for _, in := range []any{h.extra.disk.writing, heartbeat(0), loadEnded{},
+			response{reply: &consensus.TimeoutNowReply{}}, consensus.Compact{},
 			consensus.Propose{}, consensus.Read{}, consensus.Transfer{}, consensus.ChangeMembers{},
-			consensus.CancelChange{}, consensus.RequestFailed{},
+			consensus.CancelChange{}, response{},
 			spoolOffer{consensus.CompactSaved{},
 				&spoolWriter{spool: &faultySpool{disk: &faultyStorage{}}}},
 		} {
 			for _, ended := range []bool{true, false} {
 				before, w := *h.node, newWaiter()
-				if w.period = new(period); ended {
-					w.period.end()
+				if ended {
+					period, end := context.WithCancel(w.period)
+					end()
+					w.period = period
 				}
 				h.now++
 				h.step(event{in, w})
@@ -592,11 +600,10 @@ func TestEachAnswerComesAtItsPlaceInTheBatch(t *testing.T) {
 		h.lead()
 		h.after(time.Minute)
 		h.do(consensus.Propose{})
-		require.NotNil(t, h.writing)
+		require.NotNil(t, h.extra.disk.writing)
 		accepted, refused := newWaiter(), newWaiter()
-		accepted.period, refused.period = new(period), new(period)
 		h.rf.mailbox.Post(event{consensus.Propose{}, accepted})
-		h.rf.mailbox.post(consensus.Receive{From: 1, Msg: &consensus.TimeoutNowReply{Term: 2}})
+		h.rf.notify(response{from: 1, reply: &consensus.TimeoutNowReply{Term: 2}})
 		h.rf.mailbox.Post(event{consensus.Propose{}, refused})
 		time.AfterFunc(time.Millisecond,
 			func() { assert.True(t, accepted.answered() && !refused.answered()) })
@@ -639,7 +646,7 @@ func TestOnlyTheDiskOfAClusterIsMarkedAsLost(t *testing.T) {
 				h.do(heartbeat(1))
 			}
 			before := disk.State()
-			require.Error(t, h.fail(ErrLostState))
+			require.Error(t, h.extra.markIfLost(ErrLostState))
 			require.Equal(t, led, !bytes.Equal(before, disk.State()))
 		})
 	}

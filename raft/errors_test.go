@@ -29,9 +29,9 @@ func TestNoEventFollowsAHungWriteThatFails(t *testing.T) {
 	withHand(t, &memory{}, func(h *byHand) {
 		h.lead()
 		w := &backgroundWrite{done: make(chan struct{}), mustApply: 1} // which began long ago
-		h.writing = w
-		time.AfterFunc(time.Second, func() { h.rf.failDisk(errBroken); close(w.done) })
-		later := consensus.Receive{From: 1, Msg: &consensus.TimeoutNowReply{Term: 2}}
+		h.extra.disk.writing = w
+		time.AfterFunc(time.Second, func() { h.rf.fail(errBroken); close(w.done) })
+		later := response{from: 1, reply: &consensus.TimeoutNowReply{Term: 2}}
 		require.Error(t, h.handleBatch([]event{{input: later}}))
 		require.Equal(t, 1, h.node.Status().Term)
 	})

@@ -27,7 +27,7 @@ func withSmallBacklog(t *testing.T, f func(t *testing.T, c *cluster, leader, a, 
 		time.Sleep(time.Minute)
 		for _, n := range c.nodes {
 			require.Zero(t, n.Backlog())
-			require.Zero(t, n.offered.Load())
+			require.Zero(t, n.backlog.offered.Load())
 		}
 	})
 }

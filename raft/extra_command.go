@@ -7,7 +7,11 @@ import (
 
 	"6.824/labgob"
 	"6.824/raft/consensus"
+	"6.824/raft/internal/sizelimit"
 )
+
+// ErrTooLarge means that a command exceeds [Config].MaxTransferBytes.
+var ErrTooLarge = sizelimit.ErrTooLarge
 
 // Raw is a command that is already encoded, and is stored in the log as it is. A Raw in an
 // [ApplyMsg] may alias the log, and must not be modified.
@@ -59,6 +63,15 @@ func (c encodedCommand) joined() []byte {
 	return c.appendTo(make([]byte, 0, c.size()))
 }
 
+// encode encodes a command, unless it is too large.
+func (rf *Raft) encode(command any) (encodedCommand, error) {
+	data, err := encodeCommand(command)
+	if err != nil {
+		return data, err
+	}
+	return data, sizelimit.Check(rf.config.MaxTransferBytes, data.size())
+}
+
 func encodeCommand(c any) (encodedCommand, error) {
 	encode := commandCodec.AppendNamed
 	switch c := c.(type) {
@@ -87,12 +100,22 @@ func rawOf(e consensus.Entry) Raw {
 	return e.Data[1:]
 }
 
-// decodeCommand returns a command that shares no memory with its encoding.
+// keepable returns a command of the log for a service that may keep it. A small one is copied,
+// since it must not keep a whole batch of the log alive.
+func keepable(raw Raw) Raw {
+	const large = consensus.DefaultMaxBatchBytes / 2
+	if len(raw) >= large {
+		return raw
+	}
+	return bytes.Clone(raw)
+}
+
+// decodeCommand returns a command that shares no memory with its encoding, unless it is a [Raw].
 func decodeCommand(b []byte) (any, error) {
 	if len(b) > 0 {
 		switch b[0] {
 		case rawTag:
-			return Raw(bytes.Clone(b[1:])), nil
+			return keepable(b[1:]), nil
 		case bytesTag:
 			return bytes.Clone(b[1:]), nil
 		}

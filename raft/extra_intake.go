@@ -29,12 +29,13 @@ type commandsGathered struct{}
 
 // gather adds a command to the intake if that has room, and returns the command's index and term.
 func (rf *Raft) gather(c encodedCommand) (index, term int, ok bool) {
-	if rf.offered.Load() > 0 { // it must not overtake an offer in the mailbox
+	overtakes := rf.backlog.offered.Load() > 0 // an offer in the mailbox
+	if overtakes || rf.stopping() {
 		return 0, 0, false
 	}
 	index, term, count := rf.intake.add(c)
 	if count == 1 {
-		rf.mailbox.postAndRun(event{input: commandsGathered{}})
+		rf.post(event{input: commandsGathered{}})
 	}
 	return index, term, count > 0
 }
@@ -83,7 +84,8 @@ func (in *intake) stop() {
 }
 
 // pauseIntake pauses a leader's intake, passes its commands to the node, and returns their number.
-func (d *driver) pauseIntake() (commands int) {
+func (a *admission) pauseIntake() (commands int) {
+	d := a.d
 	in := &d.rf.intake
 	in.mu.Lock()
 	gathered := in.entries
@@ -98,10 +100,11 @@ func (d *driver) pauseIntake() (commands int) {
 
 // resumeIntake reserves the next indices, and lets callers go on. They find room only if they would
 // overtake no command that waits for it, and only at a peer that has published its leadership.
-func (d *driver) resumeIntake() {
-	reserved := d.node.Reserve(d.maxBacklog())
+func (a *admission) resumeIntake() {
+	d := a.d
+	reserved := d.node.Reserve(a.maxBacklog())
 	published := d.published.Role == Leader && d.published.Term == reserved.Term
-	if !published || d.admission.holdsBack() {
+	if !published || a.holdsBack() {
 		reserved.Room = 0
 	}
 	in := &d.rf.intake

@@ -87,10 +87,10 @@ func TestOffersKeepTheirOrder(t *testing.T) {
 }
 
 // leadingAlone returns the driver of a cluster of one, whose turns the test takes. Call it in a
-// bubble: in real time, a write that happens to be slow sends the next one to the background.
+// bubble, where no timer fires between the turns.
 func leadingAlone(t *testing.T) *driver {
 	d := stillLoop(t, MakePersister())
-	d.rf.peers, d.rf.mailbox.inMemory = d.rf.peers[:1], true
+	d.rf.peers = d.rf.peers[:1]
 	d, err := d.rf.restore(MakePersister())
 	require.NoError(t, err)
 	for range 2 {
@@ -136,7 +136,7 @@ func TestACommandOfNextIsNoPartOfTheLog(t *testing.T) {
 func TestKillReleasesTheCallersOfAPausedIntake(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := leadingAlone(t)
-		d.pauseIntake()
+		d.extra.admission.pauseIntake()
 		refused := make(chan error)
 		go func() { refused <- d.rf.Offer(Raw("x")) }()
 		synctest.Wait()

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"6.824/labrpc"
 	"6.824/raft/consensus"
-	"6.824/raft/internal/identity"
 )
 
 // Members are the servers of a cluster, by ID. Those that [Make] was given have their indices.
@@ -19,6 +19,13 @@ var (
 	ErrChanging = consensus.ErrChanging
 	ErrBehind   = consensus.ErrBehind
 	ErrNoQuorum = consensus.ErrNoQuorum
+)
+
+// Errors of TransferLeadership.
+var (
+	ErrTransferring    = errors.New("raft: a leadership transfer is already in progress")
+	ErrTransferTimeout = errors.New("raft: the leadership transfer timed out")
+	ErrNoPeer          = errors.New("raft: no voter has that ID")
 )
 
 // Change replaces the members of the cluster while it runs (Raft extended, §6), and returns once
@@ -40,10 +47,9 @@ func (rf *Raft) Change(ctx context.Context, to Members) error {
 	id := rf.lastChangeID.Add(1)
 	w, err := rf.submit(ctx, consensus.ChangeMembers{ID: id, Members: to.Sorted()}) // a copy
 	if err != nil {
-		rf.mailbox.post(consensus.CancelChange{ID: id})
+		rf.notify(consensus.CancelChange{ID: id})
 		return err
 	}
-	defer w.recycle()
 	return w.err
 }
 
@@ -59,23 +65,6 @@ func (rf *Raft) Members() (m Members, index int) {
 	return Members{Voters: slices.Clip(m.Voters), Learners: slices.Clip(m.Learners)}, rf.membersAt
 }
 
-// answerChanges answers the callers of Change whose changes have ended.
-func (d *driver) answerChanges(done []consensus.MembersChanged) {
-	for _, c := range done {
-		w := d.changes[c.ID]
-		delete(d.changes, c.ID)
-		switch {
-		case errors.Is(c.Err, consensus.ErrNotLeader):
-			w.err = ErrNotLeader
-		case errors.Is(c.Err, consensus.ErrTransferring):
-			w.err = ErrTransferring
-		case c.Err != nil:
-			w.err = fmt.Errorf("raft: members: %w", c.Err)
-		}
-		w.answer()
-	}
-}
-
 // TransferLeadership transfers leadership to another peer, and returns once that peer leads
 // (dissertation §3.10). Until then, Start refuses commands. After an election timeout it gives up
 // and returns [ErrTransferTimeout], although the other peer may still become leader. Other errors
@@ -86,95 +75,104 @@ func (rf *Raft) TransferLeadership(ctx context.Context, to int) error {
 	if err != nil {
 		return err
 	}
-	defer w.recycle()
 	return w.err
+}
+
+// TimeoutNow makes the peer start an election, since the leader transfers leadership to it
+// (dissertation §3.10).
+func (rf *Raft) TimeoutNow(args *consensus.TimeoutNowArgs, reply *consensus.TimeoutNowReply) {
+	handle(rf, args.LeaderID, args, reply)
+}
+
+// clientEnd returns the end for calls to a server, or nil if there is no way to reach the server.
+// Only the driver calls clientEnd.
+func (rf *Raft) clientEnd(to int) *labrpc.ClientEnd {
+	end := rf.knownEnd(to)
+	if end == nil && to >= len(rf.peers) && rf.config.Dial != nil {
+		end = rf.config.Dial(to)
+		rf.dialed.Store(to, end)
+	}
+	return end
+}
+
+// knownEnd is clientEnd for other goroutines. It does not dial.
+func (rf *Raft) knownEnd(to int) *labrpc.ClientEnd {
+	if to < len(rf.peers) {
+		return rf.peers[to]
+	}
+	stored, _ := rf.dialed.Load(to)
+	end, _ := stored.(*labrpc.ClientEnd)
+	return end
+}
+
+// changes has the callers of Change and TransferLeadership.
+type changes struct {
+	d        *driver
+	waiting  map[uint64]*waiter // of Change, by ID
+	transfer *waiter            // of TransferLeadership; nil if there is none
+}
+
+// start steps the node with a change of the members.
+func (c *changes) start(change consensus.ChangeMembers, w *waiter) {
+	c.waiting[change.ID] = w
+	c.d.node.Step(c.d.now, change)
 }
 
 // startTransfer steps the node with a transfer, or answers the caller why the transfer can't
 // start.
-func (d *driver) startTransfer(t consensus.Transfer, w *waiter) {
-	members, _ := d.node.Members()
+func (c *changes) startTransfer(t consensus.Transfer, w *waiter) {
+	node := c.d.node
+	members, _ := node.Members()
 	switch {
-	case d.node.Status().Role != Leader:
+	case node.Status().Role != Leader:
 		w.err = ErrNotLeader
 	case !slices.Contains(members.Voters, t.To):
 		w.err = ErrNoPeer
-	case d.transfer != nil:
+	case c.transfer != nil:
 		w.err = ErrTransferring
 	default:
-		d.transfer = w
-		d.node.Step(d.now, t)
+		c.transfer = w
+		node.Step(c.d.now, t)
 		return
 	}
 	w.answer()
 }
 
-// answerTransfer answers the caller of TransferLeadership, if the transfer has ended.
-func (d *driver) answerTransfer(done *consensus.TransferDone) {
-	if done == nil || d.transfer == nil {
-		return
+// sendTimeoutNow sends the requests of a transfer, and takes them out of out.
+func (c *changes) sendTimeoutNow(out *consensus.Output) {
+	rf, others := c.d.rf, out.Messages[:0]
+	for _, m := range out.Messages {
+		if _, ok := m.Msg.(*consensus.TimeoutNowArgs); ok {
+			reply := new(consensus.TimeoutNowReply)
+			call(rf, rf.clientEnd(m.To), m.To, "Raft.TimeoutNow", m.Msg, reply)
+		} else {
+			others = append(others, m)
+		}
 	}
-	if !done.OK {
-		d.transfer.err = ErrTransferTimeout
-	}
-	d.transfer.answer()
-	d.transfer = nil
+	clear(out.Messages[len(others):])
+	out.Messages = others
 }
 
-// An Identity says which server of which cluster a peer is. It is stored on the peer's disk.
-type Identity struct {
-	Name string // see [Config].Cluster
-	// Cluster tells apart clusters of the same name, such as one that was deleted and created
-	// again. It is 0 until the peer learns that an entry was committed, and then never changes.
-	Cluster uint64
-	Server  int
-}
-
-// Identity returns the peer's identity. It never waits.
-func (rf *Raft) Identity() Identity {
-	rf.mu.Lock()
-	defer rf.mu.Unlock()
-	return rf.identity
-}
-
-// SenderOf returns the ID of the peer that the arguments of one of Raft's handlers claim to be
-// from, or -1 for any other value. It returns an error if they have no header: the handlers
-// would take them for a call of the local program, and check nothing. Package 6.824/labrpc/tcp
-// compares the ID with the caller's certificate.
-func (rf *Raft) SenderOf(args any) (id int, err error) {
-	var text string
-	switch m := args.(type) {
-	case *consensus.RequestVoteArgs:
-		id, text = m.CandidateID, m.Header
-	case *consensus.AppendEntriesArgs:
-		id, text = m.LeaderID, m.Header
-	case *consensus.InstallSnapshotArgs:
-		id, text = m.LeaderID, m.Header
-	case *consensus.TimeoutNowArgs:
-		id, text = m.LeaderID, m.Header
-	case *readArgs:
-		id, text = m.From, m.Header
-	case *keepAlive:
-		id, text = m.From, "its fields stand in for a header"
-	default:
-		return -1, nil
+// answer answers the callers whose changes or transfer have ended.
+func (c *changes) answer(out *consensus.Output) {
+	if out.Transferred != nil && c.transfer != nil {
+		if !out.Transferred.OK {
+			c.transfer.err = ErrTransferTimeout
+		}
+		c.transfer.answer()
+		c.transfer = nil
 	}
-	// Package identity decodes the header later, and compares the sender that it names with id.
-	if text == "" {
-		return 0, errors.New("raft: the request has no header")
+	for _, done := range out.MembersChanged {
+		w := c.waiting[done.ID]
+		delete(c.waiting, done.ID)
+		switch {
+		case errors.Is(done.Err, consensus.ErrNotLeader):
+			w.err = ErrNotLeader
+		case errors.Is(done.Err, consensus.ErrTransferring):
+			w.err = ErrTransferring
+		case done.Err != nil:
+			w.err = fmt.Errorf("raft: members: %w", done.Err)
+		}
+		w.answer()
 	}
-	if id < 0 {
-		return 0, fmt.Errorf("raft: the request is from server %d", id)
-	}
-	return id, nil
 }
-
-// Mistakes of an operator that stop a peer. The error of [Raft.Err] wraps one and has the details.
-var (
-	// ErrIdentity means that a disk or an address belongs to another server or cluster.
-	ErrIdentity = identity.ErrIdentity
-	// ErrLostState means that the disk lacks votes or entries that the server has acknowledged.
-	ErrLostState = identity.ErrLostState
-	// ErrSettings means that a setting differs from that of the other servers, and must not.
-	ErrSettings = identity.ErrSettings
-)

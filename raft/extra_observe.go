@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"6.824/raft/consensus"
+	"6.824/raft/internal/identity"
 )
 
 // Role is a server state of Figure 4, or that of a candidate that is asking for pre-votes.
@@ -73,8 +74,9 @@ func idOf(e consensus.Entry) EntryID {
 
 // An observer reports changes of the state to the functions in Config.
 type observer struct {
-	config Config
-	node   *consensus.Node
+	rf    *Raft
+	node  *consensus.Node
+	cause trigger // of the next output
 
 	// What was reported last.
 	begun   bool // there has been a report
@@ -83,12 +85,10 @@ type observer struct {
 	leads   bool
 }
 
-func newObserver(config Config, node *consensus.Node) *observer {
-	return &observer{config: config, node: node, status: Status{VotedFor: -1, Leader: -1}}
-}
-
 // report reports the changes that have led to the status s and the output out, if there are any.
-func (o *observer) report(s Status, out *consensus.Output, cause trigger) {
+func (o *observer) report(s Status, out *consensus.Output) {
+	cause := o.cause
+	o.cause = ownWrite
 	if o.begun && s == o.status && out.Changed == 0 {
 		return
 	}
@@ -99,10 +99,10 @@ func (o *observer) report(s Status, out *consensus.Output, cause trigger) {
 		o.reportRole(s.Role == Leader)
 	}
 	if s.Role != before.Role || s.Term != before.Term || out.Snapshot != nil {
-		o.config.Logger.Debug("raft", "role", s.Role, "term", s.Term, "leader", s.Leader,
+		o.rf.logger.Debug("raft", "role", s.Role, "term", s.Term, "leader", s.Leader,
 			"last", s.LastIndex, "commit", s.CommitIndex, "snapshot", s.SnapshotIndex)
 	}
-	if o.config.Observe == nil {
+	if o.rf.config.Observe == nil {
 		return
 	}
 	t := Transition{Event: cause.String(), Status: s}
@@ -124,21 +124,21 @@ func (o *observer) report(s Status, out *consensus.Output, cause trigger) {
 			t.Log = append(t.Log, idOf(e))
 		}
 	}
-	o.config.Observe(t)
+	o.rf.config.Observe(t)
 }
 
 // stopped reports the end of a failed leader's leadership, since its clients still wait. A killed
 // peer reports nothing.
-func (o *observer) stopped(rf *Raft) {
-	if o.leads && rf.Err() != nil {
+func (o *observer) stopped() {
+	if o.leads && o.rf.Err() != nil {
 		o.reportRole(false)
 	}
 }
 
 func (o *observer) reportRole(leads bool) {
 	o.leads = leads
-	if o.config.ObserveRole != nil {
-		o.config.ObserveRole(o.status.Term, leads)
+	if o.rf.config.ObserveRole != nil {
+		o.rf.config.ObserveRole(o.status.Term, leads)
 	}
 }
 
@@ -189,6 +189,14 @@ func eventName(input any) string {
 	switch ev := input.(type) {
 	case consensus.Receive:
 		return strings.TrimSuffix(reflect.TypeOf(ev.Msg).Elem().Name(), "Args")
+	case response:
+		if ev.reply == nil {
+			return "RequestFailed"
+		}
+		if identity.IsRefusal(ev.reply) {
+			return "refusal"
+		}
+		return reflect.TypeOf(ev.reply).Elem().Name()
 	case consensus.Propose:
 		return "Start"
 	case consensus.Compact, consensus.CompactSaved:

@@ -99,9 +99,9 @@ func TestTransitionOfInstalledSnapshot(t *testing.T) {
 	d := stillLoop(t, ps,
 		func(c *Config) { c.Observe = func(tr Transition) { seen = append(seen, tr) } })
 	ask := func(msg consensus.Message) {
-		w := d.rf.mailbox.postWithWaiter(consensus.Receive{From: 1, Msg: msg})
+		w := d.postWithWaiter(consensus.Receive{From: 1, Msg: msg})
 		require.True(t, d.once())
-		<-w.wake
+		<-w.done
 	}
 	entries := make([]consensus.Entry, 5)
 	for i := range entries {
@@ -240,7 +240,7 @@ func TestOnlyAFailedLeaderReportsItsEnd(t *testing.T) {
 				}
 				h.roles = nil
 				h.rf.stop(err)
-				h.run()
+				h.extra.afterLastBatch()
 				require.Equal(t, leads && err != nil, len(h.roles) == 1 && !h.roles[0])
 			})
 		}

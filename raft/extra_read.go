@@ -2,21 +2,10 @@ package raft
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 
 	"6.824/raft/consensus"
-)
-
-// Errors of ReadIndex and TransferLeadership. If the peer has failed, they return that of
-// [Raft.Err] instead.
-var (
-	ErrNotLeader       = errors.New("raft: not the leader")
-	ErrKilled          = errors.New("raft: killed")
-	ErrTransferring    = errors.New("raft: a leadership transfer is already in progress")
-	ErrTransferTimeout = errors.New("raft: the leadership transfer timed out")
-	ErrNoPeer          = errors.New("raft: no voter has that ID")
 )
 
 // ReadIndex returns an index for a linearizable read (dissertation §6.4): once the service has
@@ -35,32 +24,47 @@ func (rf *Raft) ReadIndex(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	defer w.recycle()
 	return w.index, w.err
 }
 
-// startRead gives a read an ID, and steps the node with it.
-func (d *driver) startRead(w *waiter) {
-	d.lastReadID++
-	d.reads[d.lastReadID] = w
-	d.node.Step(d.now, consensus.Read{ID: d.lastReadID})
+// reads has the callers of ReadIndex.
+type reads struct {
+	d       *driver
+	lastID  uint64
+	waiting map[uint64]read // for the node, by ID
+
+	// The reads that this peer has forwarded, and whose reply is outstanding.
+	unconfirmed map[uint64]*waiter // by ID
+	term        int                // in which they were forwarded
 }
 
-// answerReads answers the reads that the node has finished. A read that has failed because this
+type read struct {
+	waiter    *waiter
+	forwarded bool // by a follower to this peer
+}
+
+// start gives a read an ID, and steps the node with it.
+func (rs *reads) start(r read) {
+	rs.lastID++
+	rs.waiting[rs.lastID] = r
+	rs.d.node.Step(rs.d.now, consensus.Read{ID: rs.lastID})
+}
+
+// answer answers the reads that the node has finished. A read that has failed because this
 // peer does not lead is forwarded to the leader, if possible.
-func (d *driver) answerReads(done []consensus.ReadDone) {
-	d.refuseReadsOfEndedTerm()
-	for _, r := range done {
-		w := d.reads[r.ID]
-		if w == nil {
+func (rs *reads) answer(done []consensus.ReadDone) {
+	rs.refuseReadsOfEndedTerm()
+	for _, result := range done {
+		r, ok := rs.waiting[result.ID]
+		if !ok {
 			continue
 		}
-		delete(d.reads, r.ID)
-		if r.OK {
-			w.index = r.Index
-			w.answer()
+		delete(rs.waiting, result.ID)
+		if result.OK {
+			r.waiter.index = result.Index
+			r.waiter.answer()
 		} else {
-			d.forwardOrRefuse(r.ID, w)
+			rs.forwardOrRefuse(result.ID, r)
 		}
 	}
 }
@@ -93,17 +97,12 @@ type confirmedRead struct {
 	reply readReply
 }
 
-// unconfirmedReads are the reads that a follower has forwarded, and whose reply is outstanding.
-type unconfirmedReads struct {
-	term    int                // in which they were forwarded
-	waiters map[uint64]*waiter // of ReadIndex, by ID
-}
-
 // forwardOrRefuse asks the leader for a read index. It refuses the read if forwarding is off, if
 // the read has been forwarded once already, or if this peer knows no other leader.
-func (d *driver) forwardOrRefuse(id uint64, w *waiter) {
+func (rs *reads) forwardOrRefuse(id uint64, r read) {
+	d, w := rs.d, r.waiter
 	leader := d.node.Status().Leader
-	if !d.rf.config.ForwardReads || w.forwarded || leader < 0 || leader == d.rf.me {
+	if !d.rf.config.ForwardReads || r.forwarded || leader < 0 || leader == d.rf.me {
 		refuseRead(w)
 		return
 	}
@@ -112,29 +111,28 @@ func (d *driver) forwardOrRefuse(id uint64, w *waiter) {
 		refuseRead(w)
 		return
 	}
-	d.unconfirmed.waiters[id] = w
-	args, reply := &readArgs{d.rf.me, d.identity.Header(leader)}, new(readReply)
+	rs.unconfirmed[id] = w
+	args, reply := &readArgs{d.rf.me, d.extra.headers.Header(leader)}, new(readReply)
 	end.Go("Raft.ForwardedRead", args, reply, func(err error) {
 		if err != nil {
 			*reply = readReply{}
 		}
-		d.rf.mailbox.post(confirmedRead{id, *reply})
+		d.rf.notify(confirmedRead{id, *reply})
 	})
 }
 
 // refuseReadsOfEndedTerm refuses the unconfirmed reads if the term has changed. A call to a leader
 // that is cut off may never return. A service that limits its calls in progress would then stay
 // busy for ever, even as the next leader.
-func (d *driver) refuseReadsOfEndedTerm() {
-	reads := &d.unconfirmed
-	if reads.term == d.published.Term {
+func (rs *reads) refuseReadsOfEndedTerm() {
+	if rs.term == rs.d.published.Term {
 		return
 	}
-	for _, id := range slices.Sorted(maps.Keys(reads.waiters)) {
-		refuseRead(reads.waiters[id])
+	for _, id := range slices.Sorted(maps.Keys(rs.unconfirmed)) {
+		refuseRead(rs.unconfirmed[id])
 	}
-	clear(reads.waiters)
-	reads.term = d.published.Term
+	clear(rs.unconfirmed)
+	rs.term = rs.d.published.Term
 }
 
 // ForwardedRead handles a follower's request for a read index.
@@ -144,29 +142,27 @@ func (rf *Raft) ForwardedRead(args *readArgs, reply *readReply) {
 		return
 	}
 	*reply = readReply{OK: w.err == nil, Index: w.index}
-	w.recycle()
 }
 
-// startForwardedRead starts a read on behalf of a follower.
-func (d *driver) startForwardedRead(r forwardedRead, w *waiter) {
-	if admitted := d.identity.AdmitRead(r.args.From, r.args.Header); !admitted {
+// startForwarded starts a read on behalf of a follower.
+func (rs *reads) startForwarded(r forwardedRead, w *waiter) {
+	if admitted := rs.d.extra.headers.AdmitRead(r.args.From, r.args.Header); !admitted {
 		refuseRead(w)
 		return
 	}
-	w.forwarded = true
-	d.startRead(w)
+	rs.start(read{waiter: w, forwarded: true})
 }
 
-// finishForwardedRead answers a follower's ReadIndex. A removed server refuses the read, since it
+// finishForwarded answers a follower's ReadIndex. A removed server refuses the read, since it
 // may never receive the entries up to the index.
-func (d *driver) finishForwardedRead(r confirmedRead) {
-	w := d.unconfirmed.waiters[r.id]
+func (rs *reads) finishForwarded(r confirmedRead) {
+	w := rs.unconfirmed[r.id]
 	if w == nil { // refused, since its term has ended
 		return
 	}
-	delete(d.unconfirmed.waiters, r.id)
+	delete(rs.unconfirmed, r.id)
 	w.index = r.reply.Index
-	if !r.reply.OK || d.node.Status().Removed {
+	if !r.reply.OK || rs.d.node.Status().Removed {
 		w.err = ErrNotLeader
 	}
 	w.answer()

@@ -24,8 +24,8 @@ type probe interface {
 
 // auditInTests compares the driver's counters with what they count, and tells a probe of any
 // difference. A counter that leaks does no harm at first, and then makes the peer busy for ever.
-func (d *driver) auditInTests() {
-	p, ok := d.rf.config.Host.(probe)
+func (x *extraDriver) auditInTests() {
+	p, ok := x.d.rf.config.Host.(probe)
 	if !ok {
 		return
 	}
@@ -35,30 +35,28 @@ func (d *driver) auditInTests() {
 		}
 	}
 	starts := 0
-	for _, queued := range d.admission.queue {
+	for _, queued := range x.admission.queue {
 		if queued.waiter != nil {
 			starts++
 		}
 	}
-	check("waiting calls of Start", d.admission.starts, starts)
+	check("waiting calls of Start", x.admission.starts, starts)
 
-	a := d.rf.applier
+	a := x.d.rf.applier
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.idle {
+	if len(a.queue) == 0 && len(a.batch) == 0 {
 		check("unapplied bytes", int(a.bytes.Load()), 0)
 	}
 }
 
 // keepRunRepeatable lets virtual time pass after a background write that has taken none. The event
 // of its end would otherwise race with the other events of this instant.
-func (d *driver) keepRunRepeatable() {
-	if d.journal.LastWriteTime() == 0 {
+func (s *slowDisk) keepRunRepeatable() {
+	if s.d.journal.LastWriteTime() == 0 {
 		time.Sleep(time.Nanosecond)
 	}
 }
 
-// hasRealDisk reports whether the peer's disk is neither simulated nor in memory.
-func (d *driver) hasRealDisk() bool {
-	return d.rf.config.Host == loop.Real && !d.rf.mailbox.inMemory
-}
+// isSimulated reports whether the peer runs on a simulated machine.
+func (rf *Raft) isSimulated() bool { return rf.config.Host != loop.Real }

@@ -63,8 +63,8 @@ func (s *spoolWriter) claim() bool { return !s.claimed.Swap(true) }
 func (rf *Raft) spool(write func(io.Writer) error, saved func(size int) consensus.Event) error {
 	spool, err := rf.spooler.Spool()
 	if err != nil {
-		rf.failDisk(err)
-		return rf.stoppedErr()
+		rf.fail(diskError(err))
+		return rf.unavailable()
 	}
 	s := &spoolWriter{spool: spool}
 	defer func() {
@@ -77,16 +77,13 @@ func (rf *Raft) spool(write func(io.Writer) error, saved func(size int) consensu
 		s.err = spool.Sync()
 	}
 	if s.err != nil {
-		rf.failDisk(s.err)
-		return rf.stoppedErr()
+		rf.fail(diskError(s.err))
+		return rf.unavailable()
 	}
 	if err = cmp.Or(err, rf.checkSnapshotSize(s.sum.Size())); err != nil {
 		return err
 	}
-	w, err := rf.submit(context.Background(), spoolOffer{saved(s.sum.Size()), s})
-	if err == nil {
-		w.recycle()
-	}
+	_, err = rf.submit(context.Background(), spoolOffer{saved(s.sum.Size()), s})
 	return err
 }
 
@@ -96,9 +93,18 @@ type spoolOffer struct {
 	snapshot *spoolWriter
 }
 
-// offerSpool steps the node with an offer. If the node takes the snapshot, the next write promotes
-// the spool.
-func (d *driver) offerSpool(offer spoolOffer, w *waiter) {
+// spools is the driver's side of a Spooler. Two goroutines serve InstallSnapshot: at a follower, one
+// saves a received snapshot, and at a leader, the other loads the snapshot that a follower needs.
+type spools struct {
+	d               *driver
+	saving, loading bool
+	deferred        event // the latest InstallSnapshot request whose reply waits for the save
+}
+
+// offer steps the node with an offer. If the node takes the snapshot, the next write promotes the
+// spool.
+func (sp *spools) offer(offer spoolOffer, w *waiter) {
+	d := sp.d
 	d.snapshots = append(d.snapshots, w)
 	s := offer.snapshot
 	if claimed := s.claim(); !claimed {
@@ -113,13 +119,6 @@ func (d *driver) offerSpool(offer spoolOffer, w *waiter) {
 	}
 }
 
-// snapshotIO is the state of the two goroutines that serve InstallSnapshot. At a follower, one
-// saves a received snapshot. At a leader, the other loads the snapshot that a follower needs.
-type snapshotIO struct {
-	saving, loading bool
-	deferred        event // the latest InstallSnapshot request whose reply waits for the save
-}
-
 // saveEnded is the event of the end of Raft.save, whether or not the node has taken the snapshot.
 type saveEnded struct{}
 
@@ -129,16 +128,18 @@ type loadEnded struct {
 	err      error
 }
 
-// startSnapshotIO starts the save and the load that out asks for, unless they run already. It must
-// be called after the write of out, which may replace the snapshot on the disk.
-func (d *driver) startSnapshotIO(out *consensus.Output) {
-	if out.Save != nil && !d.snapshotIO.saving {
+// start starts the save and the load that out asks for, unless they run already. It must be called
+// after a write that replaces the snapshot on the disk.
+func (sp *spools) start(out *consensus.Output) {
+	d := sp.d
+	sp.deferRequests(out.Deferred)
+	if out.Save != nil && !sp.saving {
 		go d.rf.save(out.Save)
-		d.snapshotIO.saving = true
+		sp.saving = true
 	}
-	if out.Load != nil && !d.snapshotIO.loading {
+	if out.Load != nil && !sp.loading {
 		go d.rf.load(*out.Load, d.journal.Base())
-		d.snapshotIO.loading = true
+		sp.loading = true
 	}
 }
 
@@ -149,26 +150,26 @@ func (rf *Raft) save(in *consensus.Incoming) {
 		_, err := in.WriteTo(w)
 		return err
 	}, func(int) consensus.Event { return in.Saved() })
-	rf.mailbox.post(saveEnded{})
+	rf.notify(saveEnded{})
 }
 
 // deferRequests keeps the handlers of InstallSnapshot requests waiting until the snapshot is
 // saved. Only the latest request waits. The leader has sent it in place of the one that waited
 // before, so that earlier request returns with this batch, without a reply.
-func (d *driver) deferRequests(requests []consensus.Receive) {
+func (sp *spools) deferRequests(requests []consensus.Receive) {
 	for _, r := range requests {
-		earlier := d.snapshotIO.deferred
-		d.snapshotIO.deferred = event{r, d.requests[r.Ref-1]}
-		d.requests[r.Ref-1] = earlier.waiter
+		request := &sp.d.requests[r.Ref-1]
+		earlier := cmp.Or(sp.deferred.waiter, sp.d.rf.mailbox.newWaiter())
+		sp.deferred, request.waiter = *request, earlier
 	}
 }
 
 // saveEnded handles the deferred request again, as if it had only just arrived.
-func (d *driver) saveEnded() {
-	request := d.snapshotIO.deferred
-	d.snapshotIO.saving, d.snapshotIO.deferred = false, event{}
+func (sp *spools) saveEnded() {
+	request := sp.deferred
+	sp.saving, sp.deferred = false, event{}
 	if request.waiter != nil {
-		d.step(request)
+		sp.d.step(request)
 	}
 }
 
@@ -177,17 +178,18 @@ func (rf *Raft) load(s consensus.Snapshot, base journal.Base) {
 	disk := rf.spooler.(Storage)
 	s.Data = disk.Snapshot()
 	err := cmp.Or(wal.CheckRead(disk, "the snapshot", s.Data, 0), base.Check(s.Data))
-	rf.mailbox.post(loadEnded{s, err})
+	rf.notify(loadEnded{s, err})
 }
 
 // loadEnded passes a loaded snapshot to the node. A failed check is harmless if the snapshot has
 // been replaced meanwhile: load has then read the new one, and the node will ask again.
-func (d *driver) loadEnded(ev loadEnded) {
-	d.snapshotIO.loading = false
+func (sp *spools) loadEnded(ev loadEnded) {
+	d := sp.d
+	sp.loading = false
 	switch {
 	case ev.err == nil:
 		d.node.Step(d.now, consensus.Loaded{Snapshot: ev.snapshot})
 	case ev.snapshot.Index == d.journal.Base().Index:
-		d.rf.failDisk(ev.err)
+		d.rf.fail(diskError(ev.err))
 	}
 }

@@ -225,7 +225,7 @@ func TestOneSaveRunsAndOnlyTheLatestRequestWaits(t *testing.T) {
 			require.True(t, ws[1].reply.(*consensus.InstallSnapshotReply).Installed)
 			require.True(t, ws[1].answered())
 			require.EqualValues(t, index, disk.begun.Load())
-			require.Zero(t, h.snapshotIO)
+			require.Equal(t, spools{d: h.driver}, h.extra.spools)
 		}
 		h.do(saveEnded{}) // no request waits
 		require.Zero(t, disk.spools.Load())
@@ -255,8 +255,8 @@ func TestOneLoadRunsAndMayBeOvertaken(t *testing.T) {
 
 		load.Load.Index = 2
 		for loads := 3; loads <= 4; loads++ {
-			h.startSnapshotIO(&load)
-			h.startSnapshotIO(&load)
+			h.extra.spools.start(&load)
+			h.extra.spools.start(&load)
 			h.after(time.Second)
 			require.EqualValues(t, loads, disk.reads.Load())
 		}

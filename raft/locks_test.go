@@ -31,23 +31,13 @@ func TestWritesToMemoryAreAtomic(t *testing.T) {
 }
 
 func TestKilledPeerStaysKilled(t *testing.T) {
-	for _, revive := range []func(*driver){
-		func(d *driver) { d.publish(&consensus.Output{}, trigger{}) },
-		func(d *driver) { d.rf.resume() },
-	} {
-		d := stillLoop(t, MakePersister(), quiet)
-		d.node.Step(0, heartbeat(1))
-		locktest.Interrupt(&d.rf.mu, func() { revive(d) }, d.rf.Kill)
-		require.Equal(t, -1, d.rf.Status().Leader)
-		require.False(t, d.rf.mailbox.serving())
-	}
-}
-
-func TestWaiterLentAtTheEndOfAPeriodIsWoken(t *testing.T) {
-	var w *waiter
-	p := new(period)
-	locktest.Interrupt(&p.mu, p.end, func() { w = p.lend() })
-	require.True(t, w == nil || len(w.wake) == 1)
+	d := stillLoop(t, MakePersister(), quiet)
+	d.node.Step(0, heartbeat(1))
+	locktest.Interrupt(&d.rf.mu, d.publish, d.rf.Kill)
+	require.Equal(t, -1, d.rf.Status().Leader)
+	d.rf.beginPeriod()
+	require.ErrorIs(t, d.rf.unavailable(), ErrKilled)
+	require.True(t, d.rf.mailbox.newWaiter().wasRefused())
 }
 
 func TestMembersComeWithTheirIndex(t *testing.T) {
@@ -57,28 +47,25 @@ func TestMembersComeWithTheirIndex(t *testing.T) {
 			consensus.Entry{Term: 1, NoOp: true, Data: []byte{2, 0, 1, 0, 0}})}})
 	var members Members
 	var index int
-	locktest.Interrupt(&d.rf.mu, func() { members, index = d.rf.Members() },
-		func() { d.publish(&consensus.Output{}, trigger{}) })
+	locktest.Interrupt(&d.rf.mu, func() { members, index = d.rf.Members() }, d.publish)
 	require.Len(t, members.Voters, 3-index)
 }
 
-// An applier that is idle has nothing queued, or else a later command could overtake the queue.
-func TestApplierIsIdleOnlyWithAnEmptyQueue(t *testing.T) {
+func TestApplierLosesNothingThatIsAddedWhileItTakes(t *testing.T) {
 	for _, addFirst := range []bool{false, true} {
-		a := newApplier(nil, make(chan ApplyMsg))
+		a := newApplier(nil)
 		var taken []consensus.Apply
 		first, second := func() { a.take(); taken = a.batch }, func() { a.add(noOps(1, 2)) }
 		if addFirst {
 			first, second = second, first
 		}
 		locktest.Interrupt(&a.mu, first, second)
-		require.False(t, a.idle)
 		require.Equal(t, noOps(1, 2), append(taken, a.queue...))
 	}
 }
 
 func TestSnapshotReplacesTheQueueAtOnce(t *testing.T) {
-	a, snapshot := newApplier(nil, nil), []consensus.Apply{{LastIndex: 9, Snapshot: []byte{}}}
+	a, snapshot := newApplier(nil), []consensus.Apply{{LastIndex: 9, Snapshot: []byte{}}}
 	a.add(noOps(1, 2))
 	var taken []consensus.Apply
 	locktest.Interrupt(&a.mu, func() { a.add(snapshot) }, func() { a.take(); taken = a.batch })

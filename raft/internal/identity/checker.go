@@ -14,7 +14,7 @@ import (
 //
 //	SetTime                    once
 //	Admit..., Err              for each message, before the node sees the message
-//	BeforeWrite                once the node has seen all events
+//	Update                     once the node has seen all events
 //	NeedsWrite, TakeRecord     to store the record with Raft's state
 //	BeforeSend                 after the write
 //	Header                     for each request and reply that leaves
@@ -23,7 +23,7 @@ type Checker struct {
 	config  Config
 	node    *consensus.Node
 	now     time.Duration
-	members *consensus.Configuration // the node's, as of the last BeforeWrite
+	members *consensus.Configuration // the node's, as of the last Update
 	nameSum uint32
 	lease   leaseSettings
 	salt    int64         // a random number, for newClusterNumber
@@ -90,9 +90,9 @@ func (c *Checker) Err() error { return c.err }
 // ID returns which server of which cluster this is.
 func (c *Checker) ID() ID { return c.record.ID() }
 
-// BeforeWrite updates the record from the node's state. A leader draws the cluster's ID if there
+// Update updates the record from the node's state. A leader draws the cluster's ID if there
 // is none, and makes the ID final once an entry of its term is committed.
-func (c *Checker) BeforeWrite() {
+func (c *Checker) Update() {
 	c.syncMembers()
 	if c.record.cluster.final {
 		return

@@ -81,7 +81,7 @@ func (s *server) configure(voters, learners, old []byte) {
 	s.node.Step(0, consensus.Receive{Msg: &consensus.AppendEntriesArgs{Term: term,
 		PrevLogIndex: lastIndex, PrevLogTerm: 1,
 		Entries: consensus.EntriesOf(consensus.Entry{Term: term, NoOp: true, Data: data})}})
-	s.BeforeWrite()
+	s.Update()
 }
 
 func TestDiskMustBelongToTheArguments(t *testing.T) {
@@ -125,17 +125,17 @@ func TestNameAndSaltEachChangeTheClustersNumber(t *testing.T) {
 func TestLeadersClusterIDIsFinalAfterItsFirstCommit(t *testing.T) {
 	for _, before := range []clusterID{{}, tentative, final} {
 		s := newServer(1, Record{cluster: before})
-		s.BeforeWrite()
+		s.Update()
 		require.Equal(t, before, s.from(0).cluster, "a follower draws none")
 		s.node.Step(time.Second, consensus.Tick{})
-		s.BeforeWrite()
+		s.Update()
 		drawn := s.record.cluster
 		require.True(t, drawn == before && before.number != 0 ||
 			before.number == 0 && drawn.number != 0 && !drawn.final)
 		require.Equal(t, drawn != before, s.NeedsWrite())
 		s.node.Step(time.Second, consensus.Propose{})
 		s.node.Step(time.Second, s.node.Take(false).Written)
-		s.BeforeWrite()
+		s.Update()
 		require.Equal(t, clusterID{drawn.number, true}, s.from(0).cluster)
 	}
 }
@@ -224,7 +224,7 @@ func TestRepeatedHeaderIsNeitherEncodedNorDecoded(t *testing.T) {
 	m := &consensus.AppendEntriesArgs{Header: h.encode()}
 	require.Zero(t, testing.AllocsPerRun(10, func() {
 		s.AdmitRequest(0, m)
-		s.BeforeWrite()
+		s.Update()
 		s.BeforeSend(&consensus.Status{Term: term}, false)
 		s.Header(0)
 	}))

@@ -3,6 +3,7 @@ package raft
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"sync"
 )
 
@@ -36,6 +37,14 @@ type Storage interface {
 	Snapshot() []byte
 	StateSize() int    // in bytes
 	SnapshotSize() int // in bytes
+}
+
+// diskError returns the reason for which a peer stops after a write has returned err, or nil.
+func diskError(err error) error {
+	if err != nil {
+		return fmt.Errorf("raft: the disk failed: %w", err)
+	}
+	return nil
 }
 
 // memory is a Storage in memory. Its zero value is empty.
