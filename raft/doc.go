@@ -56,25 +56,25 @@
 // Where the papers are in package consensus, and a scenario of package rafttest to watch it in.
 // First Raft extended:
 //
-//	§5.2     leader election           election.go        TestReElection2A
-//	§5.3     log replication           follower.go        TestBackup2B
-//	§5.4.2   entries of earlier terms  leader.go          TestFigure8Exactly
-//	§6       changes of the members    extra_change.go    TestReplaceAll
-//	§7       log compaction            snapshot.go        TestSnapshotInstall2D
-//	§8       clients                   package rsm        package rsmtest
+//	§5.2     leader election           election.go           TestReElection2A
+//	§5.3     log replication           follower.go           TestBackup2B
+//	§5.4.2   entries of earlier terms  leader.go             TestFigure8Exactly
+//	§6       changes of the members    extra_change.go       TestReplaceAll
+//	§7       log compaction            snapshot.go           TestSnapshotInstall2D
+//	§8       clients                   package rsm           package rsmtest
 //
 // Then the dissertation:
 //
-//	§3.10    leadership transfer       extra_transfer.go  TestTransferUnderLoad
-//	§4.2.1   new servers catch up      extra_change.go    TestSlowNewcomer
-//	§4.2.3   removed servers           extra_removal.go   TestRemovedServer
-//	§5.1.1   concurrent snapshots      package raft       TestLargeSnapshots
-//	§6.2     leaders without a quorum  leader.go          TestLeaderWithoutMajority
-//	§6.4     reads, at followers too   extra_read.go      TestReadsUnderLeaderChange
-//	§6.4.1   reads by lease            extra_lease.go     TestLeaseReads
-//	§9.6     pre-votes                 election.go        TestBridge
-//	§10.2    pipelined appends         progress.go        TestWideArea
-//	§10.2.1  the leader's disk         write.go           TestLeaderCrashesWriting
+//	§3.10    leadership transfer       extra_transfer.go     TestTransferUnderLoad
+//	§4.2.1   new servers catch up      extra_change.go       TestSlowNewcomer
+//	§4.2.3   removed servers           extra_removal.go      TestRemovedServer
+//	§5.1.1   concurrent snapshots      package raft          TestLargeSnapshots
+//	§6.2     leaders without a quorum  extra_checkquorum.go  TestLeaderWithoutMajority
+//	§6.4     reads, at followers too   extra_read.go         TestReadsUnderLeaderChange
+//	§6.4.1   reads by lease            extra_lease.go        TestLeaseReads
+//	§9.6     pre-votes                 election.go           TestBridge
+//	§10.2    pipelined appends         extra_link.go         TestWideArea
+//	§10.2.1  the leader's disk         write.go              TestLeaderCrashesWriting
 //
 // # Overload
 //

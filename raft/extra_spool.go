@@ -93,8 +93,8 @@ type spoolOffer struct {
 	snapshot *spoolWriter
 }
 
-// spools is the driver's side of a Spooler. Two goroutines serve InstallSnapshot: at a follower, one
-// saves a received snapshot, and at a leader, the other loads the snapshot that a follower needs.
+// spools is the driver's side of a Spooler. Two goroutines serve InstallSnapshot. At a follower,
+// one saves a received snapshot. At a leader, the other loads the snapshot that a follower needs.
 type spools struct {
 	d               *driver
 	saving, loading bool
