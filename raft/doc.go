@@ -72,7 +72,7 @@
 //	§6.2     leaders without a quorum  extra_checkquorum.go  TestLeaderWithoutMajority
 //	§6.4     reads, at followers too   extra_read.go         TestReadsUnderLeaderChange
 //	§6.4.1   reads by lease            extra_lease.go        TestLeaseReads
-//	§9.6     pre-votes                 election.go           TestBridge
+//	§9.6     pre-votes                 prevote.go            TestBridge
 //	§10.2    pipelined appends         extra_link.go         TestWideArea
 //	§10.2.1  the leader's disk         write.go              TestLeaderCrashesWriting
 //

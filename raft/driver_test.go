@@ -214,7 +214,7 @@ func TestLeaderWaitsForItsDiskOnlyOnceNothingElseGoesOn(t *testing.T) {
 			h.do()
 			role, suspensions, reported := Leader, 0, []bool{false, true}
 			if tc.waits {
-				role, suspensions, reported = Follower, 1, []bool{false, true, false, false}
+				role, suspensions, reported = Follower, 1, []bool{false, true, false}
 			}
 			require.Equal(t, role, h.rf.Status().Role, name)
 			require.Equal(t, suspensions, h.count("suspended"), name)

@@ -127,6 +127,13 @@ func (o *observer) report(s Status, out *consensus.Output) {
 	o.rf.config.Observe(t)
 }
 
+// wasSuspended notes that [Raft.suspend] has reported the end of a leadership, if there was one.
+func (o *observer) wasSuspended() {
+	if o.leads {
+		o.leads, o.status.Leader = false, -1
+	}
+}
+
 // stopped reports the end of a failed leader's leadership, since its clients still wait. A killed
 // peer reports nothing.
 func (o *observer) stopped() {

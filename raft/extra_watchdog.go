@@ -42,7 +42,8 @@ func (w *watchdog) stop(d *driver) {
 	}
 	<-w.fired
 	d.node.Step(d.now, consensus.StepDown{})
-	d.published, d.extra.observer.leads = d.rf.Status(), false
+	d.published = d.rf.Status()
+	d.extra.observer.wasSuspended()
 	d.rf.beginPeriod()
 	if !d.rf.stopping() {
 		d.rf.logger.Warn("raft: resumed, since the write has ended")
