@@ -6,9 +6,6 @@ import (
 	"iter"
 	"slices"
 	"strings"
-
-	"6.824/mr/internal/records"
-	"6.824/mr/tasks"
 )
 
 // KeyValue is a pair emitted by a map function of the course.
@@ -60,6 +57,8 @@ type Task struct {
 	counters map[string]int64
 }
 
+func newTask() *Task { return &Task{counters: map[string]int64{}} }
+
 // Emit sends a pair to the reduce tasks. Only Map may call it.
 func (t *Task) Emit(key, value string) {
 	if t.emit == nil {
@@ -73,10 +72,6 @@ func (t *Task) Emit(key, value string) {
 func (t *Task) Count(counter string, n int64) {
 	t.counters[strings.Clone(counter)] += n // a substring would keep its record in memory
 }
-
-// Fail ends the calling function, and fails the job with err. Unlike after a panic, the task is
-// not repeated and the record is not skipped.
-func (t *Task) Fail(err error) { panic(unwind{failed(tasks.Fatal, err)}) }
 
 // Course returns an App made of functions with the course's signatures.
 func Course(name string, mapf func(file, contents string) []KeyValue,
@@ -114,17 +109,4 @@ func Typed[V any](name string, encode func(V) string, decode func(string) V,
 			})
 		},
 	}
-}
-
-// recordFormat returns how the app's input is divided into records.
-func (app App) recordFormat() records.Format {
-	return records.Format{Lines: app.Lines, Batches: app.Pieces, TrimBOM: app.Decode != nil}
-}
-
-// decode returns the converted text of a file, or nil if the file's bytes are mapped as they are.
-func (app App) decode(t *Task, file string, r io.Reader) (io.Reader, error) {
-	if app.Decode == nil {
-		return nil, nil
-	}
-	return app.Decode(t, file, bufio.NewReader(r))
 }

@@ -24,8 +24,8 @@ func TestStepsOfARefusedAttempt(t *testing.T) {
 	const maps = "gate Heartbeat Rename Map Rename "
 	const reduces = "gate Heartbeat Rename Reduce Rename "
 	for steps, order := range map[string]AskReply{
-		piece + marker + maps + piece + maps + "gate Create Write Close":           mapping,
-		"gate Open Read Read Read Create " + marker + reduces + "Write gate Close": reducing,
+		piece + marker + maps + piece + maps + "Create Write Close":      mapping,
+		"Open Read Read Read Create " + marker + reduces + "Write Close": reducing,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			order.Order.Careful = true
@@ -36,7 +36,7 @@ func TestStepsOfARefusedAttempt(t *testing.T) {
 			for i, step := range s.steps {
 				s.steps[i], _, _ = strings.Cut(step, " ")
 			}
-			require.Equal(t, "gate Ask "+steps+" Rename Sync gate Report gate Remove gate Ask",
+			require.Equal(t, "gate Ask "+steps+" Rename Sync gate Report Remove gate Ask",
 				strings.Join(s.steps, " "))
 			require.Empty(t, s.log.String())
 		})
@@ -177,7 +177,7 @@ func TestUselessAttemptEndsEarlyAndLeavesNothing(t *testing.T) {
 			rest := strings.Join(s.steps[n+1:], "\n")
 			require.LessOrEqual(t, strings.Count(rest, "Open in-"), 1, steps[n])
 			require.LessOrEqual(t, strings.Count(rest, "Reduce"), 1, steps[n])
-			if slices.Contains(steps[n:len(steps)-4], "gate") && slices.Contains(steps, "Map") {
+			if slices.Contains(steps[n:], "Map") {
 				require.NotContains(t, rest, "Create "+mapOutput+".tmp", steps[n])
 			}
 			if !void {

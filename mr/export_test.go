@@ -10,21 +10,18 @@ import (
 
 // RunWorkerWithFanIn is RunWorker for a worker that merges fanIn files at a time; 0 keeps the
 // default. Before it returns, it calls then with an error if the worker, whose goroutines have
-// ended, still counts an attempt or a file operation as in progress.
+// ended, still counts a file operation as in progress.
 func RunWorkerWithFanIn(ctx context.Context, cfg WorkerConfig, fanIn int,
 	then func(miscounted error)) error {
-	w := newWorker(cfg)
+	w := newWorker(ctx, cfg)
 	if fanIn > 0 {
 		w.Store = limits.Store{Store: w.Store, FanIn: fanIn}
 	}
-	err := w.serve(ctx)
-	w.disk.Blocked() // an operation counts as blocked when two calls have seen it
-	switch blocked, _ := w.disk.Blocked(); {
-	case blocked:
+	err := w.run()
+	w.watch.Blocked() // an operation counts as blocked when two calls have seen it
+	if blocked, _ := w.watch.Blocked(); blocked {
 		then(errors.New("a file operation counts as in progress"))
-	case w.current != nil:
-		then(errors.New("an attempt counts as running"))
-	default:
+	} else {
 		then(nil)
 	}
 	return err

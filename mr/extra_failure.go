@@ -32,19 +32,69 @@ func failed(kind tasks.FailureKind, err error) error {
 	return &failure{Failure: tasks.Failure{Kind: kind, Record: noRecord}, err: err}
 }
 
-// failureOf returns the cause to report for an error. An error that is not a *failure comes from
-// the store, and means that the worker could not write.
+// Fail ends the calling function, and fails the job with err. Unlike after a panic, the task is
+// not repeated and the record is not skipped.
+func (t *Task) Fail(err error) { panic(unwind{failed(tasks.Fatal, err)}) }
+
+// diagnose logs why an attempt has failed, and returns the cause to report.
+func (w *worker) diagnose(at *attempt, err error) tasks.Failure {
+	id := at.order.ID
+	w.Log.Warn("an attempt has failed", "task", id, "attempt", at.order.Attempt, "err", err)
+	if f, ok := errors.AsType[*failure](err); ok && f.stack != nil {
+		w.Log.Error("a function of the job panicked", "task", id, "stack", string(f.stack))
+	}
+	return failureOf(err)
+}
+
+// failureOf returns the cause to report for an error. An error of no known type comes from the
+// store, and means that the worker could not write.
 func failureOf(err error) tasks.Failure {
-	if f := new(failure); errors.As(err, &f) {
+	if lost, ok := errors.AsType[*lostError](err); ok {
+		return tasks.Failure{Kind: tasks.Lost, Reason: lost.Error(), Record: noRecord,
+			Lost: lost.inputs}
+	}
+	if f, ok := errors.AsType[*failure](err); ok {
 		f.Reason, f.TooLarge = f.err.Error(), errors.Is(err, memlimit.ErrTooLarge)
 		return f.Failure
 	}
-	return tasks.Failure{Kind: tasks.Storage, Reason: err.Error(), Record: noRecord}
+	kind := tasks.Storage
+	if errors.Is(err, shuffle.ErrPartition) {
+		kind = tasks.Function
+	}
+	return tasks.Failure{Kind: kind, Reason: err.Error(), Record: noRecord}
+}
+
+// backOff pauses a worker whose attempt could not write, twice as long each time, so that workers
+// with sound disks get the tasks.
+func (w *worker) backOff(r *ReportArgs) error {
+	switch {
+	case r.OK:
+		w.writeFailures = 0
+	case r.Failure.Kind == tasks.Storage:
+		w.writeFailures = min(w.writeFailures+1, 6)
+		return sleep(w.ctx, pollInterval<<w.writeFailures)
+	}
+	return nil
 }
 
 // unwind is the value of a panic that leaves a user's function early, for example when Emit can't
 // write. catchPanic returns err as it is, and does not blame the function.
 type unwind struct{ err error }
+
+// catchUnwind calls f, and returns its error or that of an [unwind]. So a task survives a panic of
+// Combine or Partition after its last record.
+func catchUnwind(f func() error) (err error) {
+	defer func() {
+		switch p := recover().(type) {
+		case nil:
+		case unwind:
+			err = p.err
+		default:
+			panic(p)
+		}
+	}()
+	return f()
+}
 
 // catchPanic calls f, which runs a user's function on a record, and turns a panic into a failure
 // that blames the record. what and args describe the call for the error's text, as for

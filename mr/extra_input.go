@@ -21,11 +21,12 @@ import (
 
 // inputVersions is the coordinator's knowledge of the versions of the input files.
 type inputVersions struct {
-	splits    []Split
-	files     map[string]fingerprint.Fingerprint // by name
-	mapped    map[int][]fingerprint.Fingerprint  // by map task: what its accepted attempt has read
-	stamps    Stamps                             // of the files that are on this machine
-	undecoded map[string]bool                    // the cut files of which an earlier release has mapped plain bytes
+	splits []Split
+	files  map[string]fingerprint.Fingerprint // by name
+	mapped map[int][]fingerprint.Fingerprint  // by map task: what its accepted attempt has read
+	stamps Stamps                             // of the files that are on this machine
+
+	undecoded map[string]bool // the cut files of which an earlier release has mapped plain bytes
 }
 
 // newInputVersions takes the first fingerprint and the stamp of each input file.
@@ -130,7 +131,7 @@ func (w *worker) readsOtherFile(name string, want fingerprint.Fingerprint) bool 
 	if !w.ownInput || want.Origin != fingerprint.Coordinator {
 		return false
 	}
-	local, err := w.disk.Open(store.OpenFile, name)
+	local, err := w.watch.Open(store.OpenFile, name)
 	if err != nil {
 		return true
 	}

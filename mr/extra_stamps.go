@@ -1,6 +1,7 @@
 package mr
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -34,6 +35,21 @@ func Stamp(paths []string) Stamps {
 		}
 	}
 	return stamps
+}
+
+// Stat returns the names and sizes of files of this machine, after opening each of them once.
+func Stat(names []string) ([]File, error) {
+	files, errs := forEachFile(names, func(name string) (File, error) {
+		f, err := store.OpenFile(name)
+		if err != nil {
+			return File{}, err
+		}
+		return File{name, f.Size()}, f.Close()
+	})
+	if err := cmp.Or(errs...); err != nil {
+		return nil, fmt.Errorf("input: %w", err)
+	}
+	return files, nil
 }
 
 // forEachFile returns the results of f for all paths. It uses all cores, since no worker can begin

@@ -27,7 +27,7 @@ var ErrNotALine = errors.New("a key with a tab or newline, or a value with a new
 // everything. Such a record may have 512 MiB, or a third of [MemoryLimit] if there is one.
 func StreamMap(app App, file string, in io.Reader, out, counters io.Writer) error {
 	w := bufio.NewWriter(out)
-	t := &Task{counters: map[string]int64{}}
+	t := newTask()
 	t.emit = func(key, value string) {
 		if err := writePair(w, key, value); err != nil {
 			panic(unwind{err})
@@ -66,7 +66,7 @@ func (app App) decodeStream(t *Task, file string, in io.Reader) (io.Reader, erro
 // Decode itself is not called: mappers have decoded what they read.
 func StreamReduce(app App, in io.Reader, out, counters io.Writer) error {
 	w := bufio.NewWriter(out)
-	t := &Task{counters: map[string]int64{}}
+	t := newTask()
 	p := &pairs{r: bufio.NewReader(in), text: app.Decode != nil}
 	p.next()
 	direction := 0 // how each key compares with the next; 0 until two keys have been read

@@ -14,14 +14,13 @@ import (
 // reduceTask executes an attempt at a reduce task (§3.1, steps 5 and 6). It merges the task's
 // region of every intermediate file into one stream sorted by key, calls Reduce for each key, and
 // writes the results to the attempt's output file. If there is no error, that file is durable.
-func (w *worker) reduceTask(at *attempt, t *Task) (err error) {
+func (w *worker) reduceTask(at *attempt) (err error) {
 	id, r := at.job.ID, at.order.ID.N
-	out := ReduceFile(id, r, at.order.Attempt)
+	out := at.file()
 	names := make([]string, len(at.order.Inputs))
 	for m, a := range at.order.Inputs {
 		names[m] = MapFile(id, m, a)
 	}
-	w.waitIfPaused()
 	merged, err := shuffle.Merge(w.Store, out+".merge", names, r)
 	if err != nil {
 		return w.lostInputs(at, names, err)
@@ -32,11 +31,7 @@ func (w *worker) reduceTask(at *attempt, t *Task) (err error) {
 	if err != nil {
 		return err
 	}
-	at.output = Checksum{}
-	err = w.reduce(at, t, merged, io.MultiWriter(f, &at.output))
-	if err == nil {
-		w.waitIfPaused()
-	}
+	err = reduce(at, merged, io.MultiWriter(f, &at.output))
 	if err = errors.Join(err, f.Close()); err != nil {
 		return w.lostInputs(at, names, errors.Join(err, w.Store.Remove(temp)))
 	}
@@ -50,25 +45,16 @@ func (w *worker) reduceTask(at *attempt, t *Task) (err error) {
 }
 
 // reduce calls Reduce for each key and writes the lines of the output.
-func (w *worker) reduce(at *attempt, t *Task, m *shuffle.Merger, out io.Writer) error {
+func reduce(at *attempt, m *shuffle.Merger, out io.Writer) error {
 	buf := bufio.NewWriterSize(out, 64<<10)
-	n := int64(-1) // the number of the key, from 0: a reduce task's records are its keys
-	for m.Next() {
-		n++
-		if at.ctx.Err() != nil {
-			return errVoid
-		}
-		if slices.Contains(at.order.Skip, n) {
-			t.Count("records skipped", 1)
-			continue
-		}
-		var value string
-		err := w.useRecord(at, n, func() (err error) {
-			value, err = w.App.reduceOnce(t, n, m.Key(), &singleUse{values: m.Values()})
-			return err
-		})
+	keys := int64(0)
+	for ; m.Next(); keys++ {
+		value, skipped, err := at.guard.callReduce(keys, m.Key(), m.Values())
 		if err != nil {
 			return err
+		}
+		if skipped { // a bad record (§4.6)
+			continue
 		}
 		buf.WriteString(m.Key())
 		buf.WriteByte(' ')
@@ -77,13 +63,19 @@ func (w *worker) reduce(at *attempt, t *Task, m *shuffle.Merger, out io.Writer) 
 			return err
 		}
 	}
-	t.Count("reduce keys", n+1)
+	at.task.Count("reduce keys", keys)
 	return errors.Join(m.Err(), buf.Flush())
 }
 
+// lostError says that a reduce task has failed because outputs of map tasks are missing or corrupt.
+type lostError struct {
+	error
+	inputs []tasks.Input
+}
+
 // lostInputs returns err unchanged, unless err says that an intermediate file is missing or
-// corrupt. In that case it returns a failure that names the file's map task, so that the
-// coordinator re-executes the task (§3.3). The failure also names all other inputs that are
+// corrupt. In that case it returns a *lostError that names the file's map task, so that the
+// coordinator re-executes the task (§3.3). That error also names all other inputs that are
 // missing, so that map tasks that were lost together are re-executed together.
 func (w *worker) lostInputs(at *attempt, names []string, err error) error {
 	bad := new(shuffle.BadFile)
@@ -105,6 +97,5 @@ func (w *worker) lostInputs(at *attempt, names []string, err error) error {
 			f.Close()
 		}
 	}
-	cause := tasks.Failure{Kind: tasks.Lost, Record: noRecord, Lost: lost}
-	return &failure{Failure: cause, err: err}
+	return &lostError{err, lost}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/mr/internal/marker"
 	"6.824/mr/shuffle"
 	"6.824/mr/tasks"
 )
@@ -137,7 +138,8 @@ func (s *script) run() (written []string, err error) {
 		delete(after, name)
 	}
 	// A careful attempt leaves its idle marker for the coordinator's Close.
-	maps.DeleteFunc(after, func(name, _ string) bool { return strings.HasSuffix(name, idleSuffix) })
+	maps.DeleteFunc(after,
+		func(name, _ string) bool { return strings.HasSuffix(name, marker.IdleSuffix) })
 	return slices.Sorted(maps.Keys(after)), err
 }
 

@@ -1,15 +1,6 @@
 package mr
 
-import (
-	"cmp"
-	"errors"
-	"fmt"
-	"io"
-
-	"6.824/mr/internal/memlimit"
-	"6.824/mr/internal/records"
-	"6.824/mr/store"
-)
+import "fmt"
 
 // Split is the input of a map task (§3.1, step 1): pieces of files, which are mapped in order.
 type Split []Piece
@@ -46,9 +37,6 @@ type File struct {
 	Name string
 	Size int64
 }
-
-// CheckFits returns an error if the whole file can't be in this machine's memory at once.
-func (f File) CheckFits() error { return memlimit.CheckFits(f.Size) }
 
 // A job with up to fewTasks files has a map task per file. With more, small files share a task,
 // since a task costs more than a small file. Opening a file costs as much as reading openCost
@@ -90,21 +78,6 @@ func Splits(files []File, size int64) []Split {
 	return splits
 }
 
-// Stat returns the names and sizes of files of this machine, after opening each of them once.
-func Stat(names []string) ([]File, error) {
-	files, errs := forEachFile(names, func(name string) (File, error) {
-		f, err := store.OpenFile(name)
-		if err != nil {
-			return File{}, err
-		}
-		return File{name, f.Size()}, f.Close()
-	})
-	if err := cmp.Or(errs...); err != nil {
-		return nil, fmt.Errorf("input: %w", err)
-	}
-	return files, nil
-}
-
 // cut cuts a file into equal pieces of about size bytes. With size 0, the file stays whole.
 func cut(f File, size int64) []Piece {
 	n := int64(1)
@@ -123,37 +96,4 @@ func cut(f File, size int64) []Piece {
 	}
 	pieces[n-1].To = f.Size
 	return pieces
-}
-
-// read returns the contents of the piece, from its open file.
-func (p Piece) read(f store.Source) (string, error) {
-	if p.whole() {
-		return records.ReadAll(f)
-	}
-	return records.ReadRange(f, p.From, p.To)
-}
-
-// pieceRecords returns the records of a piece of the file f. Decoding can't begin in the middle of
-// a file. So if the app decodes f, the first piece has all records, and the other pieces have
-// none. That would lose or repeat text if another piece has been mapped undecoded.
-func (app App) pieceRecords(t *Task, p Piece, f store.Source,
-	undecoded bool) (records.Seq, error) {
-	text, err := app.decode(t, p.File, io.NewSectionReader(f, 0, f.Size()))
-	format := app.recordFormat()
-	switch {
-	case err != nil:
-		return nil, err
-	case text != nil && undecoded:
-		return nil, errors.New("an earlier release has mapped a piece of it without decoding. " +
-			"Resume the job with the -encoding that it began with (raw, if its release had no " +
-			"such flag), or remove the journal to start over")
-	case text != nil && p.From > 0:
-		return records.None, nil
-	case text != nil:
-		return format.OfStream(text), nil
-	case p.From != 0:
-		format.TrimBOM = false // only the start of a file has a byte order mark
-	}
-	contents, err := p.read(f)
-	return format.OfString(contents), err
 }

@@ -25,8 +25,7 @@ func TestWorkerNeedsBothFunctions(t *testing.T) {
 }
 
 func TestWorkerDefaults(t *testing.T) {
-	var cfg WorkerConfig
-	cfg.setDefaults()
+	cfg := newWorker(t.Context(), WorkerConfig{}).WorkerConfig
 	require.EqualValues(t, min(64<<20, MemoryLimit()/4), cfg.Memory)
 	require.Equal(t, 10*time.Second, cfg.Patience)
 }
@@ -135,7 +134,7 @@ func TestHeartbeatsAreSentDuringAttemptsOnly(t *testing.T) {
 			}
 		}
 		require.Equal(t, []string{mapOutput, reduceOutput}, s.mustRun())
-		require.Equal(t, []int64{1001, 4004, 1001, 1001, 1001}, s.pauses("Heartbeat"))
+		require.Equal(t, []int64{1001, 4249, 1001, 1001, 1001}, s.pauses("Heartbeat"))
 		for i, beat := range s.beats {
 			o := s.orders[min(i/2, 1)].Order
 			require.Equal(t, HeartbeatArgs{Worker: "w", Job: "j", ID: o.ID, Attempt: 9,

@@ -41,7 +41,8 @@ var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 	`raft/rsm/clerk/.*:(Sleep|ended)|raft/rsm/internal/deadline/.*:Of`,
 	`shardctrler/.*:(GIDs|shardsOf)`,
 	// A sequential MapReduce, and how it reads its input
-	`mr/(app|extra_failure|sequential).go:.*|mr/internal/(memlimit|records)/.*`,
+	`mr/(app|extra_failure|extra_sequential).go:.*|mr/internal/(memlimit|records)/.*`,
+	`mr/extra_reader.go:(recordFormat|decode)`,
 	// The suite computes the first difficulty from Bitcoin's number formats.
 	`pow/consensus/(compact|hash|header|params|rule|uint256|work).go:.*`,
 	// Encodings and accessors of types that it names

@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/mr/internal/marker"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
 )
@@ -33,7 +34,7 @@ type victim struct {
 func (v *victim) gate(string) { time.Sleep(time.Until(time.Unix(0, v.wake.Load()))) }
 
 func (v *victim) Rename(from, to string) error {
-	if strings.Contains(to, busySuffix) {
+	if strings.Contains(to, marker.BusySuffix) {
 		v.gate("")
 	} else {
 		v.step("rename")

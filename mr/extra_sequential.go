@@ -63,7 +63,8 @@ func Sequential(app App, files []string, input func(name string) (store.Source, 
 // emits to emit, and returns a panic as an error.
 func (app App) CallMap(file, contents string,
 	emit func(key, value string)) (counters map[string]int64, err error) {
-	t := &Task{emit: emit, counters: map[string]int64{}}
+	t := newTask()
+	t.emit = emit
 	text, err := app.decode(t, file, strings.NewReader(contents))
 	if err != nil {
 		return nil, fmt.Errorf("can't read the input %s: %w", file, err)
@@ -89,7 +90,7 @@ func (app App) CallMap(file, contents string,
 // CallReduce calls Reduce for a key. It returns a panic as an error.
 func (app App) CallReduce(key string, values iter.Seq[string]) (value string,
 	counters map[string]int64, err error) {
-	t := &Task{counters: map[string]int64{}}
+	t := newTask()
 	err = catchPanic(0, func() { value = app.Reduce(t, key, values) }, "Reduce of the key %q", key)
 	return value, t.counters, err
 }
