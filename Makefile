@@ -135,8 +135,8 @@ lint-ci: ## ShellCheck for the scripts of CI, and actionlint for the workflow
 	$(GO) run $(ACTIONLINT)
 
 # The packages that have the files of releases among their other test data.
-STORED = ./raft ./mr ./pow/ledger ./pow/powtest/tinypow ./main/pow ./main/agreement/stake \
-         ./main/lab/internal/cli
+STORED = ./raft ./mr ./pow/ledger ./pow/powtest/internal/tinyledger ./main/pow \
+         ./main/agreement/stake ./main/lab/internal/cli
 
 compat: ## stored data of every release opens, and what the last one's docs show still works
 	$(if $(TESTFLAGS),,$(GOTEST) ./main/verify/internal/stored)

@@ -15,7 +15,10 @@
 //		})
 //	}
 //
-// Package tinypow below this one shows how to attach a ledger with messages of its own.
+// A [Peer] has all that a node may want: connections to its peers, a disk, random numbers, a clock,
+// and the hash rate to mine with. Declare the abilities that methods don't show, such as
+// [Persistence], with [labtest.Can]; the scenarios that need them are skipped otherwise. The tests
+// of internal/tinyledger are a whole example.
 //
 // The second part is for the lab's skeleton. It needs a Payer that speaks the format of package
 // wire, and so has two more methods:

@@ -28,6 +28,9 @@ func (n *Node) save(b Block) error {
 
 // load reads all blocks, which were saved after their parents.
 func (n *Node) load() error {
+	if err := n.loadTinypow(); err != nil { // no part of the lab
+		return err
+	}
 	for {
 		raw, ok := n.Disk.Read(fileOf(n.saved))
 		if !ok {

@@ -1,6 +1,7 @@
-package tinypow_test
+package tinyledger_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -13,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/loop"
-	"6.824/pow/powtest/tinypow"
+	"6.824/pow/powtest/internal/tinyledger"
 )
 
 // files is a disk in memory.
@@ -30,18 +31,18 @@ func (f files) Replace(changed map[string][]byte) error {
 }
 
 // open starts a node that has no peers.
-func open(t *testing.T, disk files, hashRate float64) *tinypow.Node {
-	n, err := tinypow.Start(tinypow.Config{Name: "ann", Disk: disk, Host: loop.Real,
+func open(t *testing.T, disk files, hashRate float64) *tinyledger.Node {
+	n, err := tinyledger.Start(tinyledger.Config{Name: "ann", Disk: disk, Host: loop.Real,
 		Rand: rand.New(rand.NewPCG(1, 2)), HashRate: hashRate, Difficulty: 100,
-		Spacing: 3 * time.Millisecond})
+		Spacing: 3 * time.Millisecond, Period: 10})
 	require.NoError(t, err)
 	return n
 }
 
-// The test data has the text of each file of a disk, by name. Its chain has a payment to ben, and
-// goes past several changes of the difficulty.
+// The test data has the text of each file of a disk of tinypow, by name. Its chain has a payment to
+// ben, and goes past several changes of the difficulty.
 func TestDiskOfReleaseOpens(t *testing.T) {
-	stored, err := os.ReadFile("testdata/stored/5710c6de.json")
+	stored, err := os.ReadFile("testdata/stored/tinypow-5710c6de.json")
 	require.NoError(t, err)
 	var texts map[string]string
 	require.NoError(t, json.Unmarshal(stored, &texts))
@@ -69,4 +70,8 @@ func TestDiskOfReleaseOpens(t *testing.T) {
 		require.EqualValues(t, 3704, chain[height].Work)
 		require.EqualValues(t, 7, n.Balance("ben"))
 	})
+
+	disk["block 1"] = bytes.Replace(disk["block 1"], []byte("ben"), []byte("bob"), 1)
+	_, err = tinyledger.Start(tinyledger.Config{Disk: disk, Difficulty: 100})
+	require.ErrorContains(t, err, "tinyledger: block ", "a changed block was believed")
 }
