@@ -96,7 +96,6 @@ func (n *Node) requestBlocks(p *peer) {
 	for _, e := range headers.After(n.lastComplete(p.best), p.best, lookahead) {
 		if len(hashes) < p.blocksPerRequest && !n.chain.Has(e) && !n.blocksInFlight[e.Hash] {
 			hashes = append(hashes, e.Hash)
-			n.blocksInFlight[e.Hash] = true
 		}
 	}
 	if len(hashes) > 0 {
@@ -106,7 +105,12 @@ func (n *Node) requestBlocks(p *peer) {
 
 // sendGetBlocks requests blocks from p. The reply goes to onBlocks.
 func (n *Node) sendGetBlocks(p *peer, hashes []consensus.Hash) {
-	req := &request{kind: blocksRequest, hashes: hashes}
+	req := &request{kind: blocksRequest, hashes: hashes, claims: p.farTimeout == 0}
+	if req.claims {
+		for _, hash := range hashes {
+			n.blocksInFlight[hash] = true
+		}
+	}
 	args := &GetBlocksArgs{Hashes: hashes, From: n.cfg.Name, Pass: p.passes.Held()}
 	send(n, p, req, "Node.GetBlocks", args, func(r *BlocksReply) { n.onBlocks(p, req, r) })
 }

@@ -41,7 +41,7 @@ func (n *Node) compareRequests(compare comparison, openCalls int) {
 		open := int(p.openCalls.Load())
 		compare("open calls to "+p.Name, open, max(open, 0))
 		calls += open
-		if req := p.inFlight[blocksRequest]; req != nil {
+		if req := p.inFlight[blocksRequest]; req != nil && req.claims {
 			blocks += len(req.hashes)
 		}
 	}

@@ -78,9 +78,12 @@ type Limits struct {
 	// seconds; 200.
 	Announced int
 
-	RequestTime time.Duration // the timeout of a request, after which it counts as stalled; 5 s
-	Poll        time.Duration // the mean time between polls of a random peer; the block spacing
-	Ban         time.Duration // how long a peer that has lied is ignored; an hour
+	// RequestTime is how long a request for blocks or transactions keeps the node from asking
+	// another peer; 5 s. It need not cover the round trip: the node also syncs from slower peers.
+	RequestTime time.Duration
+
+	Poll time.Duration // the mean time between polls of a random peer; the block spacing
+	Ban  time.Duration // how long a peer that has lied is ignored; an hour
 }
 
 func (l Limits) withDefaults(p *consensus.Params) Limits {

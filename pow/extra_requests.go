@@ -33,7 +33,7 @@ func (n *Node) sendGetHeaders(p *peer, locator []consensus.Hash, onReply func(*H
 
 // sendGetTxs requests transactions from p. The reply goes to processTxs.
 func (n *Node) sendGetTxs(p *peer, ids []consensus.Hash) {
-	req := &request{kind: txsRequest, hashes: ids}
+	req := &request{kind: txsRequest, hashes: ids, claims: true}
 	args := &GetTxsArgs{IDs: ids, From: n.cfg.Name, Pass: p.passes.Held()}
 	send(n, p, req, "Node.GetTxs", args, func(r *TxsReply) { n.processTxs(p, req, ids, r.Txs) })
 }
@@ -52,7 +52,9 @@ const (
 type request struct {
 	kind     requestKind
 	hashes   []consensus.Hash // the requested blocks or transactions
+	claims   bool             // no other peer is asked for these hashes meanwhile
 	sentAt   time.Duration
+	timeout  time.Duration
 	deadline time.Duration // when the request counts as stalled; loop.Never once it has a reply
 }
 
@@ -70,7 +72,11 @@ func (n *Node) canRequest(p *peer, kind requestKind) bool {
 // endRequest when it has validated the reply, which may be in a later event. If the RPC fails or
 // the deadline passes first, the request goes to onStall.
 func send[R anyReply](n *Node, p *peer, req *request, method string, args any, onReply func(*R)) {
-	req.sentAt, req.deadline = n.now, n.now+n.cfg.Limits.RequestTime
+	req.sentAt, req.timeout = n.now, n.cfg.Limits.RequestTime
+	if !req.claims {
+		req.timeout = max(req.timeout, p.farTimeout)
+	}
+	req.deadline = n.now + req.timeout
 	p.inFlight[req.kind] = req
 	p.timer.FireBy(req.deadline)
 	reply := new(R)
@@ -81,13 +87,15 @@ func send[R anyReply](n *Node, p *peer, req *request, method string, args any, o
 			if err == nil {
 				err = n.checkNetwork(p, (*reply).network())
 			}
+			if err == nil {
+				n.measureDistance(p, req)
+			}
 			switch late := p.inFlight[req.kind] != req; {
-			case late:
-				// The node has given up this request. It takes late blocks all the same, because
-				// on a slow link a second request for them would be just as late.
-				if req.kind == blocksRequest && err == nil && !n.banned(p) {
-					onReply(reply)
-				}
+			case late && (err != nil || n.banned(p)):
+			case late && req.kind == headersRequest: // the sync may have moved on since
+				n.requestHeaders(p)
+			case late: // on a slow link, a second request would be just as late
+				onReply(reply)
 			case err != nil:
 				n.onStall(p, req)
 			default:
@@ -99,23 +107,36 @@ func send[R anyReply](n *Node, p *peer, req *request, method string, args any, o
 	})
 }
 
+// measureDistance learns from the reply to req whether p is far: its round trip comes close to
+// Limits.RequestTime, or exceeds it. A far peer gets more time for headers and blocks, but holds
+// up no other peer meanwhile, so a liar gains nothing by seeming far.
+//
+// Only headers show that a peer is far, because the time for other replies depends on their size.
+func (n *Node) measureDistance(p *peer, req *request) {
+	switch roundTrip := n.now - req.sentAt; {
+	case roundTrip <= n.cfg.Limits.RequestTime/2:
+		p.farTimeout = 0
+	case req.kind == headersRequest:
+		p.farTimeout = 4 * roundTrip
+	}
+}
+
 // endRequest ends a request, answered or not. Afterwards p can be sent the next request of that
 // kind, and other peers can be asked for the blocks or transactions that p did not send.
 func (n *Node) endRequest(p *peer, req *request) {
-	if p.inFlight[req.kind] == req {
-		p.inFlight[req.kind] = nil
-		if req.kind == blocksRequest {
-			for _, hash := range req.hashes {
-				delete(n.blocksInFlight, hash)
-			}
-		}
-	}
-	if req.kind == txsRequest {
-		for _, id := range req.hashes {
-			n.nextAnnouncer(id)
-		}
-	}
 	p.timer.FireBy(n.now)
+	if p.inFlight[req.kind] != req { // it has stalled before
+		return
+	}
+	p.inFlight[req.kind] = nil
+	for _, hash := range req.hashes {
+		switch {
+		case req.kind == txsRequest:
+			n.nextAnnouncer(hash)
+		case req.claims:
+			delete(n.blocksInFlight, hash)
+		}
+	}
 }
 
 // maxDoublings bounds how often a backoff doubles.
@@ -138,7 +159,7 @@ func (n *Node) onStall(p *peer, req *request) {
 // blocks. A block is requested from one peer at a time, so a slow peer delays every block that it
 // is asked for. A peer that answers slowly or incompletely is therefore asked for fewer blocks.
 func (n *Node) adaptBlockRequests(p *peer, req *request, count int) {
-	slow := n.now-req.sentAt > n.cfg.Limits.RequestTime/2
+	slow := n.now-req.sentAt > req.timeout/2
 	if slow || count < len(req.hashes) {
 		p.blocksPerRequest = max(count/2, 1)
 	} else {

@@ -26,10 +26,9 @@ func TestBackoffAfterStalls(t *testing.T) {
 		}
 		for _, ms := range []time.Duration{200, 400, 800, 1600, 3200, 6400, 6400} {
 			r.expectAfter(r.n.cfg.Limits.RequestTime, "stalled a")
-			a.sendHeaders("far1") // too late to count
+			a.answer(headersRequest, nil)
 			retried(ms)
 		}
-		require.Nil(r, r.entry("far1"))
 		a.sendHeaders("")
 		a.hint()
 		a.answer(headersRequest, nil)
@@ -55,7 +54,52 @@ func TestEachRequestHasItsOwnTimeout(t *testing.T) {
 		r.expectAfter(time.Second, "stalled a")
 		r.expectAfter(time.Second, "a GetBlocks m2")
 		a.sendTxs("t1")
-		require.Empty(r, r.pool(), "a late transaction was taken")
+		require.Equal(r, "t1", r.pool(), "a late transaction counts")
+	})
+}
+
+// Late headers are not used, but the next request has four times their round trip. A quick reply
+// of any kind ends that.
+func TestFarPeerGetsMoreTime(t *testing.T) {
+	onRig(t, Config{}, func(r *rig) {
+		r.branch("m", "g", 2)
+		a := r.join("a")
+		a.hint()
+		r.expect("a GetHeaders g")
+		r.expectAfter(5*time.Second, "stalled a")
+		r.sleep(5 * time.Second)
+		a.sendHeaders("m1")
+		require.Nil(r, r.entry("m1"))
+		r.expect("a GetHeaders g")
+		r.sleep(30 * time.Second)
+		a.sendHeaders("m1")
+		r.expect("a GetBlocks m1")
+		r.expectAfter(2*time.Minute, "stalled a")
+		a.answer(blocksRequest, nil)
+		r.expectAfter(time.Second, "a GetBlocks m1")
+		a.sendBlocks("m1")
+		a.announce("m2")
+		r.expect("moved m1", "a GetBlocks m2")
+		r.expectAfter(5*time.Second, "stalled a")
+	})
+}
+
+// A late transaction that another peer has sent meanwhile is not remembered as invalid, and does
+// not end that peer's request.
+func TestLateTransactions(t *testing.T) {
+	onRig(t, Config{}, func(r *rig) {
+		r.fund(2)
+		a, b := r.join("a"), r.join("b")
+		a.announceTxs("t1 t2")
+		b.announceTxs("t1 t2")
+		r.expect("a GetTxs t1 t2")
+		r.expectAfter(5*time.Second, "stalled a", "b GetTxs t1 t2")
+		a.sendTxs("t1")
+		r.expect("b Announce t1")
+		require.Len(r, r.n.inventory, 2)
+		b.sendTxs("t1 t2")
+		r.expect("a Announce t2")
+		require.False(r, r.n.invalidTxs.Has(r.txs["t1"].ID()))
 	})
 }
 

@@ -58,12 +58,12 @@ var roomyPool = ledger.PoolConfig{MaxBytes: 1_000_000, MaxTxBytes: 1200, MaxAnce
 func drawSettings(r *rand.Rand, cfg *pow.Config) {
 	l := &cfg.Limits
 	l.GateDepth = oneOf(r, 0, 1, 4)
-	l.Wanted = oneOf(r, 0, 0, 2, 10)
+	l.Wanted = oneOf(r, 0, 0, 1, 2, 10)
 	l.Orphans = oneOf(r, 0, 1, 3)
 	l.OrphanBytes = oneOf(r, 0, 0, 1, 500)
-	l.Mailbox = oneOf(r, 0, 0, 2, 8)
-	l.Announced = oneOf(r, 0, 0, 5)
-	l.RequestTime = oneOf(r, 0, 500*time.Millisecond)
+	l.Mailbox = oneOf(r, 0, 0, 1, 2, 8)
+	l.Announced = oneOf(r, 0, 0, 0, 1, 5)
+	l.RequestTime = oneOf(r, 0, 0, 500*time.Millisecond, 5*time.Millisecond)
 	cfg.Ahead = oneOf(r, 0, -5*time.Second, 5*time.Second)
 	cfg.OmitChain = oneOf(r, false, false, true)
 	cfg.SetSnapshotEvery(oneOf(r, -1, 1, 3, 10))

@@ -142,7 +142,7 @@ func (r *rig) checkRequests(deadline time.Duration) {
 			}
 			assert.LessOrEqual(r, deadline, req.deadline, "the loop sleeps through a timeout")
 			for _, hash := range req.hashes {
-				if req.kind == blocksRequest {
+				if req.kind == blocksRequest && req.claims {
 					blocks++
 					assert.True(r, r.n.blocksInFlight[hash], "a requested block is not in flight")
 				}

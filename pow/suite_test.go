@@ -277,6 +277,11 @@ func TestWrongBodies(t *testing.T) { suite.Test(t) }
 // The body is in powtest/syncing.go: func thinLink.
 func TestThinLink(t *testing.T) { suite.Test(t) }
 
+// A round trip takes up to four minutes: a chain and a payment still arrive, and a far liar holds
+// up no near peer (§5).
+// The body is in powtest/syncing.go: func farPeers.
+func TestFarPeers(t *testing.T) { suite.Test(t) }
+
 // A chain needs many messages of headers to show its work, and some get lost (§5).
 // The body is in powtest/syncing.go: func lostHeaders.
 func TestLostHeaders(t *testing.T) { suite.Test(t) }

@@ -44,10 +44,9 @@ func (c simulation) params() *consensus.Params {
 	return p.WithGenesis(consensus.LabEpoch-10, 0x2007ffff)
 }
 
-// limits returns those of the nodes. This network loses no messages, so nodes need not poll often,
-// and a late reply is on its way.
+// limits returns those of the nodes. This network loses no messages, so nodes need not poll often.
 func (c simulation) limits() pow.Limits {
-	return pow.Limits{Poll: 10 * c.interval, RequestTime: max(5*time.Second, 20*c.delay)}
+	return pow.Limits{Poll: 10 * c.interval}
 }
 
 // run simulates the network in virtual time until the best chain is long enough.

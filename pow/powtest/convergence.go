@@ -286,13 +286,56 @@ func lossy(n *network) {
 	n.AtLeast(trace.KindDuplicated, 50)
 }
 
-// ties makes messages take about half as long as a block, so forks are the rule.
+// ties makes messages take about half as long as a block, so forks are the rule. The nodes must
+// decide them while the links are slow.
 func ties(n *network) {
+	const blocks = 60
 	n.Net().SetDefault(labrpc.Conditions{Delay: labrpc.Uniform(3*time.Second, 6*time.Second)})
 	n.Start()
-	n.Grow(0, 60)
+	tied := map[Hash]bool{} // the parents of rival tips
+	shared := 0
+	grown := n.await(3*n.settleBound(), func() bool {
+		chains := n.chains(n.Self(), n.All()...)
+		recordTies(tied, chains)
+		shared = sharedBlocks(chains)
+		return shared >= blocks/2 && len(chains[0]) > blocks
+	})
+	if !grown && shared < blocks/2 {
+		n.FailAndExit(blocksReachAllNodes, "Each message takes 3 to 6 s, and none is lost. After "+
+			"%v, the nodes have only %d blocks in common, and %s has %d.", 3*n.settleBound(),
+			shared, n.names[0], n.Height(0))
+	}
+	n.Add(countTies, int64(len(tied)))
 	n.Net().SetDefault(labrpc.Conditions{Delay: labrpc.Uniform(time.Millisecond,
 		5*time.Millisecond)})
 	n.Agree()
+	n.AtLeast(countTies, 1)
+	n.AtLeastInTen(countTies, 60)
 	n.AtLeast(countReorgs, 3)
+}
+
+// recordTies adds to tied each block on which two of the chains have different tips.
+func recordTies(tied map[Hash]bool, chains [][]Block) {
+	children := map[Hash]Hash{}
+	for _, chain := range chains {
+		if len(chain) < 2 {
+			continue
+		}
+		tip := chain[len(chain)-1]
+		if rival, ok := children[tip.Prev]; ok && rival != tip.Hash {
+			tied[tip.Prev] = true
+		}
+		children[tip.Prev] = tip.Hash
+	}
+}
+
+// sharedBlocks returns the number of blocks after genesis that all chains have.
+func sharedBlocks(chains [][]Block) int {
+	for height := 1; ; height++ {
+		for _, chain := range chains {
+			if len(chain) <= height || chain[height] != chains[0][height] {
+				return height - 1
+			}
+		}
+	}
 }

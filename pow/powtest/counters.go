@@ -48,6 +48,7 @@ const (
 	countSlowAnswers                = "slow answers"
 	countStalled                    = string(pow.Stalled)
 	countStoppedNodes               = "stopped nodes"
+	countTies                       = "ties"
 	countTrials                     = "trials"
 	countValidSignaturesSeen        = "valid signatures seen"
 	countVectors                    = "vectors"

@@ -71,14 +71,7 @@ const (
 func fullSwarm(n *network) {
 	// The load under added faults follows, and expects nodes to adopt any chain with more work.
 	defer func(limits pow.Limits) { n.setup.Limits = limits }(n.setup.Limits)
-	for i, a := range n.names { // some peers are much nearer than others
-		for _, b := range n.names[:i] {
-			delay := oneOf(n.rand, 10*time.Millisecond, 30*time.Millisecond, 90*time.Millisecond)
-			link := labrpc.Conditions{Delay: labrpc.Constant(delay)}
-			n.Net().SetLink(a, b, link)
-			n.Net().SetLink(b, a, link)
-		}
-	}
+	n.drawLinks(nearDelays...)
 	n.Start()
 	n.generate(0, oneOf(n.rand, 0, 5, 30))
 	for range n.Size("rounds", 3) {
@@ -111,8 +104,46 @@ func fullSwarm(n *network) {
 		}
 		n.expectQuiet()
 	}
+	if n.rand.IntN(2) == 0 {
+		n.moveFarApart()
+	}
 	n.AtLeastInTen(countAnswers, 500)
 	n.AtLeastInTen(countReorgs, 20)
+}
+
+// nearDelays are the usual delays of a message. Some peers are much nearer than others.
+var nearDelays = []time.Duration{
+	10 * time.Millisecond, 30 * time.Millisecond, 90 * time.Millisecond}
+
+// drawLinks gives each pair of nodes one of the delays.
+func (n *network) drawLinks(delays ...time.Duration) {
+	for i, a := range n.names {
+		for _, b := range n.names[:i] {
+			n.setDelay(a, b, oneOf(n.rand, delays...))
+		}
+	}
+}
+
+// setDelay sets the delay of the messages between two machines, in both directions.
+func (n *network) setDelay(a, b string, delay time.Duration) {
+	link := labrpc.Conditions{Delay: labrpc.Constant(delay)}
+	n.Net().SetLink(a, b, link)
+	n.Net().SetLink(b, a, link)
+}
+
+// moveFarApart makes the links slow, up to a round trip that outlasts every timeout and backoff.
+// New blocks must still reach all nodes, one of which has just started. Nobody mines meanwhile,
+// because such links may carry fewer blocks than the miners find.
+func (n *network) moveFarApart() {
+	n.Mining(false, n.All()...)
+	n.settle()
+	delay := oneOf(n.rand, 3*time.Second, 15*time.Second, time.Minute)
+	n.drawLinks(delay, delay/2)
+	n.Mining(false, n.rand.IntN(n.N))
+	n.linkAllToRing()
+	n.generate(n.rand.IntN(n.N), oneOf(n.rand, 1, 3))
+	n.agreeWithin(100 * delay)
+	n.drawLinks(nearDelays...)
 }
 
 // use makes calls to node i until a time.
@@ -176,10 +207,13 @@ func (n *network) settle() {
 			n.Mining(n.mining[i], i)
 		}
 	}
-	for i := range n.N {
-		n.linkToRing(i)
-	}
-	n.await(n.settleBound(), func() bool {
+	n.linkAllToRing()
+	n.agreeWithin(n.settleBound())
+}
+
+// agreeWithin is Agree with more time, during which it decides ties.
+func (n *network) agreeWithin(d time.Duration) {
+	n.await(d, func() bool {
 		if _, ok := n.agreed(n.All()); ok {
 			return true
 		}
@@ -187,6 +221,12 @@ func (n *network) settle() {
 		return false
 	})
 	n.Agree()
+}
+
+func (n *network) linkAllToRing() {
+	for i := range n.N {
+		n.linkToRing(i)
+	}
 }
 
 // linkToRing gives a node those of its two neighbors on the ring that it lacks.

@@ -91,6 +91,13 @@ func (l *puppet) count(what requestKind) {
 	}
 }
 
+// ignore makes the puppet leave some requests unanswered from now on: see puppet.deaf.
+func (l *puppet) ignore(deaf func(what requestKind, k int) bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.deaf = deaf
+}
+
 // Asked returns the number of requests of a kind.
 func (l *puppet) Asked(what requestKind) int {
 	l.mu.Lock()

@@ -43,7 +43,7 @@ func syncing() []scenario {
 			Setup: setup{Limits: pow.Limits{GateDepth: 3, Headers: 4}},
 			Doc:   "two halves meet again whose chains differ by many messages of headers"},
 		{Name: "TestLostHeaders", Paper: "§5", Run: lostHeaders,
-			Setup: setup{Nodes: 1, Also: peer, Params: even,
+			Setup: setup{Nodes: 1, Also: []string{"peer", "overtaken"}, Params: even,
 				Limits: pow.Limits{GateDepth: 4, Headers: 5}},
 			Doc: "a chain needs many messages of headers to show its work, and some get lost"},
 		{Name: "TestBait", Paper: "headers pre-synchronization of Bitcoin Core 24.0", Run: bait,
@@ -58,6 +58,11 @@ func syncing() []scenario {
 			Doc:   "a peer sends one block at a time, and late: it holds up nobody"},
 		{Name: "TestThinLink", Paper: "§5", Run: thinLink, Setup: setup{Nodes: 2, Also: peer},
 			Doc: "a full block takes longer than a call's timeout to cross its link, and arrives"},
+		{Name: "TestFarPeers", Paper: "§5", Run: farPeers,
+			Setup: setup{Nodes: 2, Rate: -1, Also: []string{"liar", "peer"}, Params: even,
+				Limits: pow.Limits{Headers: 50, Blocks: 16}},
+			Doc: "a round trip takes up to four minutes: a chain and a payment still arrive, " +
+				"and a far liar holds up no near peer"},
 	}
 }
 
@@ -130,19 +135,26 @@ func longHalves(n *network) {
 	n.Agree()
 }
 
+// lostHeaders has two peers offer the same chain. One loses every fourth request. The other falls
+// silent after its first answer, and is back when the node has the chain.
 func lostHeaders(n *network) {
-	peer := n.newPuppet("peer")
+	peer, overtaken := n.newPuppet("peer"), n.newPuppet("overtaken")
 	n.Start()
 	n.Grow(0, 25)
 	n.StopMining()
 	f := n.newForge(0)
 	line := f.grow(f.chain.Tree().Genesis(), 60)
+	asked := overtaken.Asked(requestHeaders)
+	overtaken.serve(line...)
+	overtaken.ignore(func(_ requestKind, k int) bool { return k > asked+1 })
+	overtaken.announce(line[59])
 	peer.serve(line...)
-	peer.mu.Lock()
-	peer.deaf = func(what requestKind, k int) bool { return what == requestHeaders && k%4 == 0 }
-	peer.mu.Unlock()
+	peer.ignore(func(what requestKind, k int) bool { return what == requestHeaders && k%4 == 0 })
 	peer.announce(line[59])
 	n.reaches(n.settleBound(), 60, 0)
+
+	overtaken.ignore(nil)
+	n.Sleep(time.Minute) // in which the node must not ask for the same headers again and again
 	n.AtLeast(countStalled, 2)
 	n.expectNoBans("peer")
 }
@@ -245,4 +257,50 @@ func thinLink(n *network) {
 	peer.announce(big)
 	n.reaches(3*time.Minute, f.chain.Height(), 0, 1)
 	n.AtLeast(countStalled, 1)
+}
+
+// farPeers has a new node catch up over a slow link, with a presync. Then a liar who is just as far
+// is the first to announce a block, and never sends it.
+func farPeers(n *network) {
+	const blocks = 160
+	oneWay := sim.LogUniform(n.rand, 2600*time.Millisecond, 2*time.Minute)
+	roundTrip := 2 * oneWay
+	liar, peer := n.newPuppet("liar"), n.newPuppet("peer")
+	n.setDelay(n.names[1], n.names[0], oneWay)
+	n.setDelay(n.names[1], "liar", oneWay)
+	n.nodes[0].Start()
+	f := n.newForge(0)
+	line := f.grow(f.chain.Tip(), blocks)
+	peer.serve(line...)
+	peer.announce(line[blocks-1], 0)
+	n.reaches(n.settleBound(), blocks, 0)
+	peer.serve()
+
+	n.setup.Limits.MinWork = consensus.Uint256{blocks * n.difficulty()}
+	n.nodes[1].Start()
+	// It takes one round trip to learn the distance, eight for headers and ten for blocks.
+	for trips := 0; trips < 25 && n.Height(1) < blocks; trips++ {
+		n.Sleep(roundTrip)
+	}
+	n.reaches(time.Second, blocks, 1)
+
+	t, err := n.account("forge").Draft(f.chain, ledger.NewPool(f.chain, ledger.PoolConfig{}),
+		n.account("shop").Key(), 1, 0)
+	n.Ensure(err == nil, minerHasCoins, "%v", err)
+	n.mustSubmit(0, t)
+	if !n.await(3*roundTrip, func() bool { s, _ := n.Status(1); return s.Pool > 0 }) {
+		n.FailCheck(nobodyCanSilenceAnotherNode,
+			"for %v, %s has not heard of a block or payment that %s has", 3*roundTrip, n.names[1],
+			n.names[0])
+	}
+
+	line = append(line, f.grow(f.chain.Tip(), 1)...)
+	liar.ignore(func(what requestKind, _ int) bool { return what == requestBlocks })
+	liar.serve(line...)
+	liar.announce(line[blocks], 1)
+	n.await(5*roundTrip, func() bool { return n.known(1) > blocks+1 })
+	peer.serve(line...)
+	peer.announce(line[blocks], 1)
+	n.reaches(time.Second, blocks+1, 1)
+	n.AtLeast(countStalled, 2)
 }
