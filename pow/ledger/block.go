@@ -40,27 +40,3 @@ func (b *Block) Append(to []byte) []byte {
 	}
 	return to
 }
-
-// DecodeBlock decodes a block that takes up all of b. Only the canonical encoding is accepted;
-// anything else is [ErrDecode]. It checks no rules: see [CheckBlock]. It allocates memory in
-// proportion to b: check the length of untrusted input against Params.MaxBlockBytes first.
-func DecodeBlock(b []byte) (*Block, error) {
-	r := &reader{b: b}
-	block := &Block{}
-	if raw := r.take(consensus.HeaderSize, "header"); raw != nil {
-		block.Header, r.err = consensus.DecodeHeader(raw)
-	}
-	if n := r.count(minTxSize, "transactions"); n > 0 {
-		block.Txs = make([]*Tx, 0, min(n, 1024)) // n may be a lie
-		for range n {
-			if r.err != nil {
-				break
-			}
-			block.Txs = append(block.Txs, r.tx())
-		}
-	}
-	if err := r.end("block"); err != nil {
-		return nil, err
-	}
-	return block, nil
-}

@@ -155,7 +155,7 @@ func TestDisconnectChecksEveryCoin(t *testing.T) {
 	} {
 		v := newView(w.chain.utxo)
 		spoil(v)
-		require.ErrorIs(t, v.disconnect(b, b.TxIDs(), 4, w.chain.bodies[e].undo), ErrCorrupt, i)
+		require.ErrorIs(t, v.disconnect(b, b.TxIDs(), 4, w.chain.archive.blocks[e].undo), ErrCorrupt, i)
 	}
 }
 

@@ -65,8 +65,8 @@ func TestReorgLeavesNoTrace(t *testing.T) {
 	}
 	require.Equal(t, fresh.chain.UTXO().Digest(), w.chain.UTXO().Digest())
 	require.Equal(t, fresh.chain.UTXO().Total(), w.chain.UTXO().Total())
-	require.Equal(t, fresh.chain.txs[other.ID()].Hash, w.chain.txs[other.ID()].Hash)
-	require.Len(t, w.chain.txs, len(fresh.chain.txs))
+	require.Equal(t, fresh.chain.archive.txs[other.ID()].Hash, w.chain.archive.txs[other.ID()].Hash)
+	require.Len(t, w.chain.archive.txs, len(fresh.chain.archive.txs))
 
 	// And back again.
 	a = w.grow(a, 2)
@@ -318,7 +318,7 @@ func TestRandomForks(t *testing.T) {
 			fresh.add(w.chain.Block(w.chain.At(h).Hash))
 		}
 		require.Equal(t, fresh.chain.utxo, w.chain.utxo)
-		require.Len(t, w.chain.txs, len(fresh.chain.txs))
+		require.Len(t, w.chain.archive.txs, len(fresh.chain.archive.txs))
 	}
 	require.Greater(t, reorgs, 30)
 }

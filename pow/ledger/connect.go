@@ -105,15 +105,3 @@ func checkSpend(p *consensus.Params, t *Tx, height int, from coins) (spending, e
 	}
 	return spending{spent, in - out}, nil
 }
-
-// checkBlockSignatures checks that the owners have signed for all coins that a block spends. undo
-// is the result of connect. This check comes last, because it costs more than all others together.
-func checkBlockSignatures(p *consensus.Params, b *Block, ids []consensus.Hash, undo *Undo,
-	cache *SigCache) error {
-	s, spent := Signatures{params: p, cache: cache}, undo.Spent
-	for i, t := range b.Txs[1:] {
-		s.add(t, ids[i+1], spent[:len(t.Inputs)])
-		spent = spent[len(t.Inputs):]
-	}
-	return s.verify()
-}

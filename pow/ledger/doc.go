@@ -19,15 +19,23 @@
 //	utxo.go        the unspent outputs
 //	sign.go        what is signed, and which signatures are valid
 //	rules.go       the errors for broken rules
+//	lookup.go      what a node looks up in its chain
+//	amount.go      money, and sums that cannot overflow
 //
 // The transactions that wait for a block (§5, steps 1 and 2):
 //
-//	mempool.go      the mempool
-//	template.go     which transactions a miner puts into a block
-//	reorgpool.go    updating the mempool when the tip moves
-//	extra_evict.go  eviction by fee rate
+//	mempool.go     the mempool
+//	template.go    the block that a miner works on
+//	reorgpool.go   updating the mempool when the tip moves
 //
-// amount.go has money, and sums that cannot overflow. The other files, extra_*.go, are for
-// storage, the canonical encoding, faster checks of signatures, and wallets' queries. Storage
-// begins in extra_store.go, whose commits are atomic: a crash leaves the old tip or the new one.
+// The files extra_*.go have what the paper leaves out. The rules above reach them by these names:
+//
+//	archive           keeps blocks in memory or on the disk, and commits a move of the tip
+//	                  atomically: a crash leaves the old tip or the new one
+//	checkSignatures   verifies signatures on all cores, and caches the results
+//	checkPolicy       refuses valid transactions that would cost a mempool too much
+//	evictionOrder     says which transaction leaves a full mempool
+//	pick              chooses the transactions that pay the most
+//
+// The others decode blocks and transactions, and answer the queries of wallets.
 package ledger

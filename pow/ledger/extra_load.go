@@ -20,14 +20,9 @@ func Open(cfg Config) (*Chain, error) {
 		cfg.SnapshotEvery = 1000
 	}
 	cfg.CacheBytes = max(0, cmp.Or(cfg.CacheBytes, 8_000_000))
-	c := &Chain{
-		cfg: cfg, tree: headers.NewTree(cfg.Params), store: newStore(cfg.Disk, cfg.Logger),
-		bodies: map[*headers.Entry]*body{}, txs: map[consensus.Hash]*headers.Entry{},
-	}
-	// Genesis has no body: as in Bitcoin, nobody can spend what it pays.
-	c.bodies[c.tree.Genesis()] = &body{complete: true}
-	c.active = []*headers.Entry{c.tree.Genesis()}
-	l, err := c.store.load(cfg.Params, replay{c.reloadHeader, c.reloadBlock, c.reloadUndo})
+	c := newChain(cfg)
+	c.archive = newArchive(cfg)
+	l, err := c.archive.store.load(cfg.Params, replay{c.reloadHeader, c.reloadBlock, c.reloadUndo})
 	if err != nil {
 		return nil, err
 	}
@@ -35,7 +30,7 @@ func Open(cfg Config) (*Chain, error) {
 	if err := c.resume(l.base, l.tip); err != nil {
 		return nil, err
 	}
-	if err := c.store.repair(l); err != nil {
+	if err := c.archive.store.repair(l); err != nil {
 		return nil, err
 	}
 	if _, err := c.activateBestChain(); err != nil {
@@ -62,14 +57,17 @@ func (c *Chain) reloadBlock(b *Block, at span) error {
 	if err != nil {
 		return err
 	}
-	c.addBody(e, b, ids, at)
-	c.evict()
+	if !c.isKnown(e) {
+		c.archive.keep(e, b, ids, at)
+		c.addBody(e)
+	}
+	c.archive.evict()
 	return nil
 }
 
 func (c *Chain) reloadUndo(hash consensus.Hash, u *Undo, at span) error {
-	b := c.bodies[c.tree.Get(hash)]
-	if b == nil || b.arrival == 0 {
+	b := c.archive.blocks[c.tree.Get(hash)]
+	if b == nil {
 		return fmt.Errorf("undo record of block %v, which is missing", hash)
 	}
 	if len(u.Spent) != b.inputs {
@@ -88,7 +86,7 @@ func (c *Chain) resume(base, tip consensus.Hash) error {
 			return c.tree.Genesis(), nil
 		}
 		e := c.tree.Get(hash)
-		if b := c.bodies[e]; b == nil || !b.complete {
+		if !c.Complete(e) {
 			return nil, fmt.Errorf("%w: blocks of the chain up to %v, once the tip, are missing",
 				ErrCorrupt, hash)
 		}
@@ -104,7 +102,7 @@ func (c *Chain) resume(base, tip consensus.Hash) error {
 	}
 	for _, e := range headers.After(c.tree.Genesis(), from, from.Height) {
 		c.active = append(c.active, e)
-		c.index(e)
+		c.archive.activate(e)
 	}
 	const step = 16 // blocks per move, since a move holds all its blocks in memory
 	for height := headers.Fork(from, to).Height; c.Tip() != to; height += step {
@@ -114,11 +112,11 @@ func (c *Chain) resume(base, tip consensus.Hash) error {
 		} else if err != nil {
 			return fmt.Errorf("%w: connecting the chain: %w", ErrCorrupt, err)
 		}
+		c.archive.follow(m, make([]span, len(m.newUndos)))
 		c.applyMove(m)
-		c.sinceSnapshot += len(m.connected)
 	}
 	for _, e := range c.active[1:] {
-		if !c.bodies[e].connectedOnce() {
+		if !c.archive.blocks[e].connectedOnce() {
 			return fmt.Errorf("%w: the undo record of block %v is missing", ErrCorrupt, e.Hash)
 		}
 	}

@@ -7,40 +7,16 @@ import (
 	"6.824/pow/headers"
 )
 
-// Params returns the network's constants.
-func (c *Chain) Params() *consensus.Params { return c.cfg.Params }
+// This file answers the queries of wallets and users.
 
-// Tree returns all headers. The caller must not change it.
-func (c *Chain) Tree() *headers.Tree { return c.tree }
-
-// UTXO returns the unspent outputs at the tip. The set changes with the chain; the caller must not
-// change it.
-func (c *Chain) UTXO() *UTXO { return c.utxo }
-
-// Height returns the height of the tip; that of genesis is 0.
-func (c *Chain) Height() int { return len(c.active) - 1 }
-
-// At returns the block at a height of the active chain, nil if there is none.
-func (c *Chain) At(height int) *headers.Entry {
-	if height < 0 || height >= len(c.active) {
-		return nil
+// loadOrFail returns the contents of a block that is here. If the disk fails, it stops the chain
+// and reports false.
+func (c *Chain) loadOrFail(e *headers.Entry) (b contents, ok bool) {
+	b, err := c.archive.load(e)
+	if err != nil && c.err == nil {
+		c.fail(err)
 	}
-	return c.active[height]
-}
-
-// Active reports whether a block is on the active chain.
-func (c *Chain) Active(e *headers.Entry) bool { return e != nil && c.At(e.Height) == e }
-
-// Block returns the block with a hash, on any chain; nil if it is not here. (Genesis has no body
-// and never is.) The caller must not change it. If the disk fails, it returns nil, and the chain
-// stops: see [Chain.Err].
-func (c *Chain) Block(hash consensus.Hash) *Block {
-	if e := c.tree.Get(hash); c.Has(e) {
-		if b, ok := c.loadOrFail(e); ok {
-			return b.block
-		}
-	}
-	return nil
+	return b, err == nil
 }
 
 // Spent returns the coins that the inputs of a block spend, in order; nil unless the block is
@@ -54,24 +30,9 @@ func (c *Chain) Spent(hash consensus.Hash) []Coin {
 	return nil
 }
 
-// Has reports whether e's block is here, without reading it.
-func (c *Chain) Has(e *headers.Entry) bool { return c.bodies[e] != nil && e.Height > 0 }
-
 // Validated reports whether e's block is on the active chain, or has ever been.
 func (c *Chain) Validated(e *headers.Entry) bool {
-	return c.Active(e) || c.Has(e) && c.bodies[e].connectedOnce()
-}
-
-// Complete reports whether a block is here, and all blocks below it.
-func (c *Chain) Complete(e *headers.Entry) bool { return c.bodies[e].isComplete() }
-
-// TxIDs returns the ids of a block's transactions, in order. It does not hash them again if the
-// block is here.
-func (c *Chain) TxIDs(b *Block) []consensus.Hash {
-	if known := c.bodies[c.tree.Get(b.Hash())]; known != nil && known.block == b {
-		return known.ids
-	}
-	return b.TxIDs()
+	return c.Active(e) || c.Has(e) && c.archive.blocks[e].connectedOnce()
 }
 
 // Confirmations returns the number of blocks from a transaction's block to the tip: 1 in the tip's
@@ -79,10 +40,10 @@ func (c *Chain) TxIDs(b *Block) []consensus.Hash {
 // [Chain.Recent], it searches the blocks that are only on the disk. If that fails, it returns 0,
 // and the chain stops: see [Chain.Err].
 func (c *Chain) Confirmations(tx consensus.Hash) int {
-	if e := c.txs[tx]; e != nil {
+	if e := c.archive.txs[tx]; e != nil {
 		return c.Height() - e.Height + 1
 	}
-	for height := min(c.cache.unindexed, c.Height()); height > 0; height-- {
+	for height := min(c.archive.unindexed, c.Height()); height > 0; height-- {
 		b, ok := c.loadOrFail(c.active[height])
 		if !ok {
 			break
@@ -93,9 +54,6 @@ func (c *Chain) Confirmations(tx consensus.Hash) int {
 	}
 	return 0
 }
-
-// Recent reports whether a transaction is in one of the active blocks that are in memory.
-func (c *Chain) Recent(tx consensus.Hash) bool { return c.txs[tx] != nil }
 
 // Unspent is a coin and the OutPoint that identifies it.
 type Unspent struct {

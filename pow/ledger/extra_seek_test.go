@@ -66,14 +66,14 @@ func TestEvictionChangesNoAnswer(t *testing.T) {
 		for _, step := range s.steps {
 			require.Equal(t, step(want), step(got))
 			requireSame(t, want, got)
-			require.LessOrEqual(t, got.cache.bytes, max(0, cacheBytes))
+			require.LessOrEqual(t, got.archive.cachedBytes, max(0, cacheBytes))
 			torn := d.restart(1000)
 			torn.files[logFile] = append(torn.files[logFile], make([]byte, 1000)...)
 			back, err := openSeeking(&seeking{disk: torn}, cacheBytes)
 			require.NoError(t, err)
 			requireSame(t, want, back)
 		}
-		require.Less(t, len(got.txs), len(want.txs)/2)
+		require.Less(t, len(got.archive.txs), len(want.archive.txs)/2)
 		require.Equal(t, plain.files[logFile], d.files[logFile])
 	}
 }
@@ -125,7 +125,7 @@ func TestFailedReadStopsTheChain(t *testing.T) {
 		require.NoError(t, err)
 		w := &world{TB: t, p: smallNet(), chain: c}
 		tip, rival := w.grow(c.At(0), 2), w.grow(c.At(0), 2)
-		breakIt(d, c.bodies[tip].blockAt)
+		breakIt(d, c.archive.blocks[tip].blockAt)
 		better := w.build(rival, 0)
 		_, err = c.AddBlock(better, late)
 		require.ErrorIs(t, err, want)

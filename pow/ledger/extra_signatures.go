@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"runtime"
-	"sync"
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
@@ -41,64 +40,91 @@ func (s *Signatures) add(t *Tx, id consensus.Hash, spent []Coin) {
 // partSize is the number of signatures that a core verifies at a time, in about a millisecond.
 const partSize = 16
 
+// part is up to partSize inputs of one transaction.
+type part struct {
+	signedTx
+	txIndex  int            // in Signatures.txs
+	sigHash  consensus.Hash // what each input signs
+	from, to int            // the inputs; to is not included
+}
+
+// firstBadInput returns the first input of the part whose signature is invalid, or allGood.
+func (p *part) firstBadInput() int {
+	for i := p.from; i < p.to; i++ {
+		if !VerifySignature(p.spent[i].Owner, p.sigHash[:], p.tx.Inputs[i].Signature) {
+			return i
+		}
+	}
+	return allGood
+}
+
 // verify returns an error for the first invalid signature in the order of the transactions. The
 // result does not depend on which core finishes first.
 func (s *Signatures) verify() error {
-	type part struct{ tx, from, to, bad int }
-	var parts []part
-	hashes := make([]consensus.Hash, len(s.txs))
-	bad := make([]int, len(s.txs)) // by transaction: the first bad input, or allGood
-	for i, c := range s.txs {
-		var known bool
-		bad[i], known = s.cache.verdict(c.id)
-		if known {
-			if bad[i] != allGood {
-				s.txs = s.txs[:i+1] // only the first invalid transaction is reported
-				break
-			}
-			continue
-		}
-		hashes[i] = c.tx.SigHash(s.params)
-		for from := 0; from < len(c.tx.Inputs); from += partSize {
-			parts = append(parts, part{i, from, min(from+partSize, len(c.tx.Inputs)), allGood})
-		}
+	verdicts, unknown := s.consultCache()
+	if bad, input := firstBadPart(unknown); bad != nil {
+		verdicts[bad.txIndex] = input
 	}
-	var first atomic.Int64 // the first part that is known to have an invalid signature
-	first.Store(int64(len(parts)))
-	check := func(n int) {
-		p := &parts[n]
-		if int64(n) > first.Load() {
-			return
-		}
-		c := s.txs[p.tx]
-		for i := p.from; i < p.to; i++ {
-			if !VerifySignature(c.spent[i].Owner, hashes[p.tx][:], c.tx.Inputs[i].Signature) {
-				p.bad = i
-				lowerTo(&first, int64(n))
-				return
-			}
-		}
-	}
-	if len(parts) == 1 {
-		check(0)
-	} else {
-		var cores errgroup.Group
-		cores.SetLimit(runtime.GOMAXPROCS(0))
-		for n := range parts {
-			cores.Go(func() error { check(n); return nil })
-		}
-		_ = cores.Wait()
-	}
-	if n := int(first.Load()); n < len(parts) {
-		bad[parts[n].tx] = parts[n].bad
-	}
-	for i, c := range s.txs {
-		s.cache.add(c.id, bad[i])
-		if bad[i] != allGood {
-			return consensus.Broken(ErrSignature, "input %d of %v", bad[i], c.id)
+	for i, verdict := range verdicts {
+		id := s.txs[i].id
+		s.cache.add(id, verdict)
+		if verdict != allGood {
+			return consensus.Broken(ErrSignature, "input %d of %v", verdict, id)
 		}
 	}
 	return nil
+}
+
+// consultCache returns a verdict for each transaction up to the first one that is known to be bad.
+// A transaction that the cache lacks has allGood for now, and its inputs are among the parts.
+func (s *Signatures) consultCache() (verdicts []int, unknown []part) {
+	verdicts = make([]int, 0, len(s.txs))
+	for i, signed := range s.txs {
+		verdict, known := s.cache.verdict(signed.id)
+		verdicts = append(verdicts, verdict)
+		if verdict != allGood {
+			break
+		}
+		if known {
+			continue
+		}
+		sigHash, inputs := signed.tx.SigHash(s.params), len(signed.tx.Inputs)
+		for from := 0; from < inputs; from += partSize {
+			unknown = append(unknown, part{signed, i, sigHash, from, min(from+partSize, inputs)})
+		}
+	}
+	return verdicts, unknown
+}
+
+// firstBadPart verifies parts on all cores. It returns the first part with an invalid signature and
+// the input that has it, or nil.
+func firstBadPart(parts []part) (bad *part, input int) {
+	badInputs := make([]int, len(parts))
+	var firstBad atomic.Int64 // so far; the parts after it need not be verified
+	firstBad.Store(int64(len(parts)))
+	verify := func(i int) {
+		if int64(i) > firstBad.Load() {
+			return
+		}
+		badInputs[i] = parts[i].firstBadInput()
+		if badInputs[i] != allGood {
+			lowerTo(&firstBad, int64(i))
+		}
+	}
+	if len(parts) == 1 { // the usual case needs no goroutine
+		verify(0)
+	} else {
+		var cores errgroup.Group
+		cores.SetLimit(runtime.GOMAXPROCS(0))
+		for i := range parts {
+			cores.Go(func() error { verify(i); return nil })
+		}
+		_ = cores.Wait()
+	}
+	if i := int(firstBad.Load()); i < len(parts) {
+		return &parts[i], badInputs[i]
+	}
+	return nil, allGood
 }
 
 // lowerTo sets x to v atomically, unless x is lower already.
@@ -113,12 +139,12 @@ func lowerTo(x *atomic.Int64, v int64) {
 // Signatures returns the signatures of a transaction that passes all other checks of [Pool.Add].
 // The error is Add's.
 func (p *Pool) Signatures(t *Tx) (*Signatures, error) {
-	n, spent, err := p.precheck(t, newTx)
+	entry, spent, err := p.precheck(t, newTx)
 	if err != nil {
 		return nil, err
 	}
 	s := &Signatures{params: p.chain.cfg.Params, cache: p.chain.cfg.Sigs}
-	s.add(t, n.id, spent)
+	s.add(t, entry.id, spent)
 	return s, nil
 }
 
@@ -127,38 +153,50 @@ func (p *Pool) Signatures(t *Tx) (*Signatures, error) {
 // those are verified when the branch is connected.
 func (c *Chain) Signatures(blocks ...*CheckedBlock) *Signatures {
 	s := &Signatures{params: c.cfg.Params, cache: c.cfg.Sigs}
-	made := map[consensus.Hash]*Tx{}
-	for _, k := range blocks {
-		if k.err != nil {
+	earlier := map[consensus.Hash]*Tx{} // the transactions of these blocks so far
+	for _, checked := range blocks {
+		if checked.err != nil {
 			break // as AddChecked does
 		}
-		s.addBlock(k, c.utxo, made)
+		for i, t := range checked.block.Txs {
+			earlier[checked.ids[i]] = t
+			if spent, ok := ownersOfInputs(t, c.utxo, earlier); ok && !t.IsCoinbase() {
+				s.add(t, checked.ids[i], spent)
+			}
+		}
 	}
 	return s
 }
 
-// addBlock adds the transactions of a block whose coins are in utxo, or are outputs of the earlier
-// transactions in made. It enters the block's own transactions in made.
-func (s *Signatures) addBlock(k *CheckedBlock, utxo *UTXO, made map[consensus.Hash]*Tx) {
-next:
-	for i, t := range k.block.Txs {
-		made[k.ids[i]] = t
-		spent := make([]Coin, len(t.Inputs))
-		for n := range t.Inputs {
-			prev := t.Inputs[n].Prev
-			if from := made[prev.Tx]; from != nil &&
-				int64(prev.Index) < int64(len(from.Outputs)) {
-				spent[n].Owner = from.Outputs[prev.Index].Owner
-			} else if coin, ok := utxo.Coin(prev); ok {
-				spent[n] = coin
-			} else {
-				continue next
-			}
+// ownersOfInputs returns the coins that t spends, with at least their owners filled in. ok is false
+// if one is neither an output of an earlier transaction nor in utxo.
+func ownersOfInputs(t *Tx, utxo *UTXO, earlier map[consensus.Hash]*Tx) (spent []Coin, ok bool) {
+	spent = make([]Coin, len(t.Inputs))
+	for i := range t.Inputs {
+		prev := t.Inputs[i].Prev
+		parent := earlier[prev.Tx]
+		if parent != nil && int64(prev.Index) < int64(len(parent.Outputs)) {
+			spent[i].Owner = parent.Outputs[prev.Index].Owner
+			continue
 		}
-		if !t.IsCoinbase() {
-			s.add(t, k.ids[i], spent)
+		spent[i], ok = utxo.Coin(prev)
+		if !ok {
+			return nil, false
 		}
 	}
+	return spent, true
+}
+
+// checkBlockSignatures checks that the owners have signed for all coins that a block spends. undo
+// is the result of connect.
+func checkBlockSignatures(p *consensus.Params, b *Block, ids []consensus.Hash, undo *Undo,
+	cache *SigCache) error {
+	s, spent := Signatures{params: p, cache: cache}, undo.Spent
+	for i, t := range b.Txs[1:] {
+		s.add(t, ids[i+1], spent[:len(t.Inputs)])
+		spent = spent[len(t.Inputs):]
+	}
+	return s.verify()
 }
 
 // checkSignatures checks that the owner of each spent coin has signed.
@@ -167,57 +205,4 @@ func checkSignatures(p *consensus.Params, t *Tx, id consensus.Hash, spent []Coin
 	s := Signatures{params: p, cache: cache}
 	s.add(t, id, spent)
 	return s.verify()
-}
-
-// SigCache remembers whether a transaction's signatures are valid, so that they are not verified
-// again in its block, or in the next branch. The result depends only on the transaction's id,
-// which commits to the signatures and, through its inputs, to their owners: a cache saves time and
-// changes nothing else. It is for one network, and safe for concurrent use by several chains. A
-// nil SigCache remembers nothing.
-type SigCache struct {
-	mu       sync.Mutex
-	verdicts map[consensus.Hash]int
-	ring     []consensus.Hash // the ids in order of arrival; the oldest is at next
-	next     int
-}
-
-// allGood is the verdict on a transaction whose signatures are all valid. Any other verdict is the
-// number of the first input with an invalid one.
-const allGood = -1
-
-// NewSigCache returns a cache of up to n transactions, which takes about 100 bytes for each.
-func NewSigCache(n int) *SigCache {
-	return &SigCache{verdicts: map[consensus.Hash]int{},
-		ring: make([]consensus.Hash, 0, max(n, 1))}
-}
-
-func (c *SigCache) verdict(id consensus.Hash) (bad int, known bool) {
-	if c == nil {
-		return allGood, false
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if bad, known = c.verdicts[id]; !known {
-		bad = allGood
-	}
-	return bad, known
-}
-
-func (c *SigCache) add(id consensus.Hash, bad int) {
-	if c == nil {
-		return
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if _, ok := c.verdicts[id]; ok {
-		return
-	}
-	c.verdicts[id] = bad
-	if len(c.ring) < cap(c.ring) {
-		c.ring = append(c.ring, id)
-		return
-	}
-	delete(c.verdicts, c.ring[c.next])
-	c.ring[c.next] = id
-	c.next = (c.next + 1) % len(c.ring)
 }

@@ -6,7 +6,6 @@ import (
 
 	"6.824/labgob/wal"
 	"6.824/pow/consensus"
-	"6.824/pow/headers"
 )
 
 // Disk stores the state of a [Chain]: files that can be appended to, and replaced atomically.
@@ -76,30 +75,24 @@ func (s *store) block(k *CheckedBlock) (at span, err error) {
 	return at, s.append(appendRecord(make([]byte, 0, at.size), blockRecord, k.raw))
 }
 
-// newUndo is the undo record of a block that is being connected for the first time.
-type newUndo struct {
-	entry *headers.Entry
-	undo  *Undo
-	at    span // set by commit
-}
-
 // commit makes a new tip durable. The log has the blocks first, then their undo records, and the
 // tip record last. So if the tip record survives a crash, all that the tip needs survives, too.
-func (s *store) commit(undos []newUndo, tip consensus.Hash) error {
+// It returns the places of the undo records, which are zero if there is no disk.
+func (s *store) commit(undos []newUndo, tip consensus.Hash) (places []span, err error) {
+	places = make([]span, len(undos))
 	if s.disk == nil {
-		return nil
+		return places, nil
 	}
 	var b []byte
-	for i, c := range undos {
-		start := len(b)
-		b = appendRecord(b, undoRecord,
-			c.undo.Append(c.entry.Hash[:len(c.entry.Hash):len(c.entry.Hash)]))
-		undos[i].at = span{s.size + start, len(b) - start}
+	for i, n := range undos {
+		start, hash := len(b), n.entry.Hash
+		b = appendRecord(b, undoRecord, n.undo.Append(hash[:]))
+		places[i] = span{s.size + start, len(b) - start}
 	}
 	if err := s.append(appendRecord(b, tipRecord, tip[:])); err != nil {
-		return err
+		return nil, err
 	}
-	return wal.Await(len(b), s.disk.Sync)
+	return places, wal.Await(len(b), s.disk.Sync)
 }
 
 // snapshot writes the coins at a committed tip.

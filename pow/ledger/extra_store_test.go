@@ -114,8 +114,8 @@ func TestDurableOnReturn(t *testing.T) {
 	back, err := s.open(d.restart(1000))
 	require.NoError(t, err)
 	require.Equal(t, c.Tree().Best().Hash, back.Tree().Best().Hash)
-	require.Len(t, back.txs, len(c.txs))
-	for e, b := range c.bodies {
+	require.Len(t, back.archive.txs, len(c.archive.txs))
+	for e, b := range c.archive.blocks {
 		if !e.Failed() {
 			require.Equal(t, b.block, back.Block(e.Hash))
 		}

@@ -28,7 +28,7 @@ func TestDiskOfReleasesOpens(t *testing.T) {
 		w.chain.Tip().Hash.String())
 	require.Equal(t, "859b8ddb975839d24d30c3b4b79f657383fbb94e62bcb983dc81cdc828943dbe",
 		w.chain.UTXO().Digest().String())
-	require.Len(t, w.chain.txs, 15)
+	require.Len(t, w.chain.archive.txs, 15)
 
 	w.salt = 100
 	tip := w.grow(w.chain.Tree().Get(w.p.Genesis.Hash()), 14) // needs every undo record

@@ -18,8 +18,8 @@ import (
 // check compares all that a chain keeps in memory with its definition, and with the log.
 func (c *Chain) check(t *testing.T, log []byte) {
 	t.Helper()
-	require.Len(t, log, c.store.size)
-	require.Nil(t, c.store.whole)
+	require.Len(t, log, c.archive.store.size)
+	require.Nil(t, c.archive.store.whole)
 	require.Empty(t, c.candidates)
 
 	arrived := slices.SortedFunc(maps.Keys(c.bodies),
@@ -27,21 +27,22 @@ func (c *Chain) check(t *testing.T, log []byte) {
 	txs, newest, cached := map[consensus.Hash]*headers.Entry{}, 0, 0
 	highestEvicted := 0
 	for i, e := range slices.Backward(arrived) {
-		b := c.bodies[e]
-		require.Equal(t, i+1, b.arrival)
-		require.Equal(t, c.Complete(e.Parent()), b.complete)
+		b := c.archive.blocks[e]
+		require.Equal(t, i+1, c.bodies[e].arrival)
+		require.Equal(t, c.Complete(e.Parent()), c.Complete(e))
+		require.Equal(t, c.Active(e), b.active)
 		require.Equal(t, b.undoAt.size > 0, c.Validated(e))
 		newest += b.blockAt.size
-		if c.store.seeker != nil && newest > c.cfg.CacheBytes {
+		if c.archive.store.seeker != nil && newest > c.cfg.CacheBytes {
 			require.Zero(t, b.contents, "an old block is in memory")
-			require.True(t, !c.Active(e) || e.Height <= c.cache.unindexed)
+			require.True(t, !c.Active(e) || e.Height <= c.archive.unindexed)
 			highestEvicted = max(highestEvicted, e.Height)
 			continue
 		}
 		require.Equal(t, appendRecord(nil, blockRecord, b.block.Append(nil)),
 			log[b.blockAt.offset:][:b.blockAt.size])
 		require.Equal(t, c.Validated(e), b.undo != nil)
-		if c.store.seeker != nil {
+		if c.archive.store.seeker != nil {
 			cached += b.blockAt.size
 		}
 		for _, id := range b.ids {
@@ -50,9 +51,9 @@ func (c *Chain) check(t *testing.T, log []byte) {
 			}
 		}
 	}
-	require.True(t, maps.Equal(txs, c.txs), "the index of transactions")
-	require.Equal(t, cached, c.cache.bytes)
-	require.LessOrEqual(t, c.cache.unindexed, highestEvicted)
+	require.True(t, maps.Equal(txs, c.archive.txs), "the index of transactions")
+	require.Equal(t, cached, c.archive.cachedBytes)
+	require.LessOrEqual(t, c.archive.unindexed, highestEvicted)
 
 	written := map[string]bool{}
 	for _, record := range recordsOf(log) {
@@ -355,7 +356,7 @@ func TestChangedRecordBlamesNoBlock(t *testing.T) {
 		require.NoError(t, err)
 		w := &world{TB: t, p: smallNet(), chain: c}
 		tip, rival := w.grow(c.At(0), 1), w.grow(c.At(0), 1)
-		copy(d.files[logFile][c.bodies[rival].blockAt.offset:],
+		copy(d.files[logFile][c.archive.blocks[rival].blockAt.offset:],
 			change(c.Block(rival.Hash).Append(nil)))
 		_, err = c.AddBlock(w.build(rival, 0), late)
 		require.ErrorIs(t, err, ErrCorrupt)

@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"cmp"
-	"container/heap"
 	"errors"
 	"math"
 	"slices"
@@ -27,27 +26,26 @@ type PoolConfig struct {
 // first. Use [NewPool], and call [Pool.Update] with every [Change] of the chain. A Pool is for one
 // goroutine.
 type Pool struct {
-	chain   *Chain
-	cfg     PoolConfig
-	txs     map[consensus.Hash]*poolTx
-	spends  map[OutPoint]*poolTx // the transaction that spends an output
-	byScore indexedHeap[*poolTx] // the next one to evict first
-	bytes   int
-	arrived int
+	chain     *Chain
+	txs       map[consensus.Hash]*poolTx
+	spends    map[OutPoint]*poolTx // the transaction that spends an output
+	arrived   int                  // the number of transactions so far
+	returning []*Tx                // to be added again after a reorg
 
-	returning []*Tx // to be added again after a reorg
+	cfg     PoolConfig
+	bytes   int
+	byScore evictionOrder
 }
 
 // poolTx is a waiting transaction and its relations to others.
 type poolTx struct {
 	tx      *Tx
 	id      consensus.Hash
-	arrival int     // the number of transactions that entered the pool before this one
-	own     feeFrac // of this transaction alone
-	total   feeFrac // of this transaction and its descendants, which are evicted with it
+	arrival int // the number of transactions that entered the pool before this one
 
-	parents, children []*poolTx
-	at                int // the index in Pool.byScore
+	parents, children []*poolTx // the waiting transactions that it spends from, and that spend it
+
+	standing // its fee and size, which decide when it is mined or evicted
 }
 
 // NewPool returns an empty pool on a chain.
@@ -62,7 +60,7 @@ func NewPool(c *Chain, cfg PoolConfig) *Pool {
 
 func (p *Pool) clear() {
 	p.txs, p.spends = map[consensus.Hash]*poolTx{}, map[OutPoint]*poolTx{}
-	p.byScore, p.bytes = nil, 0
+	p.byScore, p.bytes = evictionOrder{}, 0
 }
 
 // Len returns the number of transactions.
@@ -73,11 +71,6 @@ func (p *Pool) Bytes() int { return p.bytes }
 
 // MaxTxBytes returns the size of the largest transaction that the pool accepts.
 func (p *Pool) MaxTxBytes() int { return min(p.cfg.MaxTxBytes, p.cfg.MaxBytes) }
-
-// Backlogged reports whether the pool holds more than a block, or more than half of its limit.
-func (p *Pool) Backlogged() bool {
-	return p.bytes > min(p.chain.cfg.Params.MaxBlockBytes, p.cfg.MaxBytes/2)
-}
 
 // Get returns the transaction with an id, nil if it is not in the pool. The caller must not change
 // it.
@@ -105,22 +98,7 @@ func (p *Pool) IDs() []consensus.Hash {
 	return ids
 }
 
-// IDsFrom returns up to limit of the ids that [Pool.IDs] returns, beginning at a position, and the
-// position at which to continue. Position 0 is the beginning. After the last id, next is 0 again.
-func (p *Pool) IDsFrom(position, limit int) (ids []consensus.Hash, next int) {
-	for _, t := range p.sorted() {
-		if t.arrival < position {
-			continue
-		}
-		if len(ids) >= limit {
-			return ids, t.arrival
-		}
-		ids = append(ids, t.id)
-	}
-	return ids, 0
-}
-
-func (p *Pool) sorted() []*poolTx { return inOrder(slices.Clone(p.byScore)) }
+func (p *Pool) sorted() []*poolTx { return inOrder(p.byScore.all()) }
 
 func inOrder(ts []*poolTx) []*poolTx {
 	slices.SortFunc(ts, func(a, b *poolTx) int { return a.arrival - b.arrival })
@@ -146,16 +124,6 @@ func (p *Pool) coin(o OutPoint) (Coin, bool) {
 // not change afterwards.
 func (p *Pool) Add(t *Tx) error { return p.add(t, newTx) }
 
-// Check returns the fee of a transaction, or the error for which [Pool.Add] would refuse it. It
-// does not add t. A full pool may still refuse a transaction that has passed.
-func (p *Pool) Check(t *Tx) (fee Amount, err error) {
-	entry, coins, err := p.precheck(t, newTx)
-	if err != nil {
-		return 0, err
-	}
-	return entry.own.fee, checkSignatures(p.chain.cfg.Params, t, entry.id, coins, p.chain.cfg.Sigs)
-}
-
 // txOrigin says why a transaction is being added to the pool.
 type txOrigin int
 
@@ -176,16 +144,7 @@ func (p *Pool) add(t *Tx, origin txOrigin) error {
 		return err
 	}
 	p.insert(n)
-	p.trimToSize()
-	if p.txs[n.id] == nil {
-		return tooCheap(n)
-	}
-	return nil
-}
-
-func tooCheap(n *poolTx) error {
-	return consensus.Broken(ErrPoolFull, "a fee of %v for %d bytes is too low", n.own.fee,
-		n.own.size)
+	return p.makeRoom(n)
 }
 
 // precheck makes all checks of Add except that of the signatures, which costs the most. So a flood
@@ -217,21 +176,10 @@ func (p *Pool) precheck(t *Tx, origin txOrigin) (*poolTx, []Coin, error) {
 	if err != nil {
 		return nil, nil, p.mempoolError(t, err)
 	}
-	n := &poolTx{tx: t, id: id, arrival: p.arrived, own: feeFrac{s.fee, size},
-		parents: p.parentsOf(t)}
-	n.total = n.own
-	if origin == newTx && n.own.less(feeFrac{p.cfg.MinFeeRate, 1000}) {
-		return nil, nil, consensus.Broken(ErrPoolFee, "a fee of %v for %d bytes", s.fee, size)
-	}
-	if err := p.checkRelatives(n); err != nil {
+	n := &poolTx{tx: t, id: id, arrival: p.arrived, parents: p.parentsOf(t),
+		standing: newStanding(s.fee, size)}
+	if err := p.checkPolicy(n, origin); err != nil {
 		return nil, nil, err
-	}
-	if size > p.cfg.MaxBytes {
-		return nil, nil,
-			consensus.Broken(ErrPoolFull, "%d bytes, at most %d fit", size, p.cfg.MaxBytes)
-	}
-	if p.bytes+size > p.cfg.MaxBytes && !p.byScore[0].score().less(n.own) {
-		return nil, nil, tooCheap(n)
 	}
 	return n, s.spent, nil
 }
@@ -289,24 +237,6 @@ func (p *Pool) parentsOf(t *Tx) (parents []*poolTx) {
 	return parents
 }
 
-// checkRelatives checks that n would not give any transaction too many ancestors or descendants in
-// the pool. Their number determines the cost of adding or removing a transaction.
-func (p *Pool) checkRelatives(n *poolTx) error {
-	above := n.reach((*poolTx).above, p.cfg.MaxAncestors)
-	if len(above)+1 > p.cfg.MaxAncestors {
-		return consensus.Broken(ErrPoolChain,
-			"it has %d or more unconfirmed ancestors, at most %d are allowed", len(above),
-			p.cfg.MaxAncestors-1)
-	}
-	for _, a := range above {
-		if below := len(a.descendants()); below+2 > p.cfg.MaxAncestors {
-			return consensus.Broken(ErrPoolChain, "its ancestor %v has %d descendants already",
-				a.id, below)
-		}
-	}
-	return nil
-}
-
 func (p *Pool) insert(n *poolTx) {
 	p.arrived++
 	p.txs[n.id] = n
@@ -317,20 +247,13 @@ func (p *Pool) insert(n *poolTx) {
 	for _, q := range n.parents {
 		q.children = append(q.children, n)
 	}
-	heap.Push(&p.byScore, n)
-	for _, a := range n.ancestors() {
-		a.total = a.total.plus(n.own)
-		heap.Fix(&p.byScore, a.at)
-	}
+	p.byScore.add(n)
 }
 
 // remove removes one transaction, but not its descendants. So either a block has confirmed the
 // transaction, which keeps its descendants valid, or the caller has removed them already.
 func (p *Pool) remove(n *poolTx) {
-	for _, a := range n.ancestors() {
-		a.total = a.total.minus(n.own)
-		heap.Fix(&p.byScore, a.at)
-	}
+	p.byScore.remove(n)
 	without := func(ts []*poolTx) []*poolTx {
 		return slices.DeleteFunc(ts, func(t *poolTx) bool { return t == n })
 	}
@@ -343,7 +266,6 @@ func (p *Pool) remove(n *poolTx) {
 	for i := range n.tx.Inputs {
 		delete(p.spends, n.tx.Inputs[i].Prev)
 	}
-	heap.Remove(&p.byScore, n.at)
 	delete(p.txs, n.id)
 	p.bytes -= n.own.size
 }

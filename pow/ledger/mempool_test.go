@@ -18,7 +18,7 @@ func (p *Pool) check(t testing.TB) {
 	v := newView(p.chain.utxo)
 	for _, n := range p.sorted() {
 		require.Same(t, n, p.txs[n.id])
-		require.Same(t, n, p.byScore[n.at])
+		require.Same(t, n, p.byScore.heap[n.at])
 		require.Equal(t, n.tx.ID(), n.id)
 		require.Equal(t, n.tx.Size(), n.own.size)
 		bytes += n.own.size
@@ -46,10 +46,10 @@ func (p *Pool) check(t testing.TB) {
 	}
 	require.Equal(t, bytes, p.bytes)
 	require.Len(t, p.spends, spends)
-	require.Len(t, p.byScore, len(p.txs))
-	for i := range p.byScore {
+	require.Len(t, p.byScore.heap, len(p.txs))
+	for i := range p.byScore.heap {
 		if i > 0 {
-			require.False(t, p.byScore.Less(i, (i-1)/2))
+			require.False(t, p.byScore.heap.Less(i, (i-1)/2))
 		}
 	}
 }

@@ -188,8 +188,8 @@ func TestPoolDecidesAsItsModel(t *testing.T) {
 			}
 			all, _ := plain(m.txs)
 			require.True(t, slices.Equal(all, txsOf(p.sorted())), "the contents of the pool")
-			for i := 1; i < len(p.byScore); i++ {
-				require.False(t, p.byScore.Less(i, (i-1)/2), "the heap is out of order")
+			for i := 1; i < len(p.byScore.heap); i++ {
+				require.False(t, p.byScore.heap.Less(i, (i-1)/2), "the heap is out of order")
 			}
 		}
 		p.check(t)
@@ -284,7 +284,7 @@ func TestScoreFallsWithTheChild(t *testing.T) {
 		require.NoError(t, p.Add(w.fee(Amount(100*h), bob, w.ripe(h))))
 	}
 	p.removeAll(p.txs[child.ID()])
-	require.Same(t, parent, p.byScore[0].tx)
+	require.Same(t, parent, p.byScore.heap[0].tx)
 	p.check(t)
 }
 

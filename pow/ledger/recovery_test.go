@@ -166,16 +166,16 @@ func TestFailedReadInAQueryStopsTheChain(t *testing.T) {
 
 // A disk may return a whole record, but that of another place.
 func TestMisplacedRecordStopsTheChain(t *testing.T) {
-	for name, place := range map[string]func(*body) span{
-		"another block":       func(b *body) span { return b.blockAt },
-		"another undo record": func(b *body) span { return b.undoAt },
+	for name, place := range map[string]func(*archivedBlock) span{
+		"another block":       func(b *archivedBlock) span { return b.blockAt },
+		"another undo record": func(b *archivedBlock) span { return b.undoAt },
 	} {
 		d := &seeking{disk: newDisk()}
 		c, err := openSeeking(d, -1)
 		require.NoError(t, err)
 		w := &world{TB: t, p: smallNet(), chain: c}
 		tip := w.grow(c.Tip(), 2)
-		to, from := place(c.bodies[tip]), place(c.bodies[tip.Parent()])
+		to, from := place(c.archive.blocks[tip]), place(c.archive.blocks[tip.Parent()])
 		require.Equal(t, to.size, from.size)
 		copy(d.files[logFile][to.offset:], d.files[logFile][from.offset:][:from.size])
 		require.Nil(t, c.Block(tip.Hash), name)

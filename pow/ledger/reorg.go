@@ -8,143 +8,158 @@ import (
 	"6.824/pow/headers"
 )
 
+// This file moves the tip. A move first disconnects the blocks from the old tip down to the fork,
+// and then connects those from the fork up to the new tip:
+//
+//	                 ┌── 2a ── 3a           disconnect 3a, then 2a
+//	genesis ── 1 ────┤
+//	          fork   └── 2b ── 3b ── 4b     connect 2b, 3b, then 4b
+//
+// A move that disconnects blocks is a reorganization. Usually the fork is the old tip itself, and
+// the same code only extends the chain.
+
 // activateBestChain moves the tip to the valid chain with the most work: "Nodes always consider
 // the longest chain to be the correct one" (§5; ActivateBestChain in Bitcoin Core). Length is
-// measured in work, since many easy blocks can cost less than a few hard ones. The same code
-// extends the active chain by a block, and reorganizes to another branch.
+// measured in work, since many easy blocks can cost less than a few hard ones.
 //
 // If the best chain proves invalid, activateBestChain marks its first invalid block and all
 // descendants as failed, and tries the next best chain. The error is the disk's.
-func (c *Chain) activateBestChain() (Change, error) {
-	var change Change
-	for {
-		newTip := c.bestCandidate()
-		if newTip == nil { // no chain is better, or the previous round has moved to the best
-			return change, nil
-		}
+func (c *Chain) activateBestChain() (change Change, err error) {
+	defer c.archive.evict() // old blocks leave the memory, and stay on the disk
+	for newTip := c.bestCandidate(); newTip != nil; newTip = c.bestCandidate() {
 		m, err := c.planMove(newTip)
-		var broken *consensus.RuleError
-		switch {
-		case errors.As(err, &broken) && !errors.Is(err, ErrCorrupt):
-			c.tree.MarkFailed(c.tree.Get(broken.Block), err)
+		if invalid := c.invalidBlock(err); invalid != nil {
+			c.tree.MarkFailed(invalid, err)
 			change.Failed = append(change.Failed, err)
 			continue
-		case err != nil:
+		}
+		if err != nil {
 			return change, c.fail(err)
 		}
 		// Write the disk before changing the memory. If the write fails, nobody has seen the new
 		// tip. If the node crashes, it restarts at the old tip or the new one.
-		if err := c.store.commit(m.newUndos, newTip.Hash); err != nil {
+		if err := c.archive.commit(m); err != nil {
 			return change, c.fail(err)
 		}
 		c.applyMove(m)
 		change.Disconnected, change.Connected = m.disconnected, m.connected
-		if err := c.snapshotIfDue(len(m.connected)); err != nil {
+		if err := c.archive.snapshotIfDue(c.utxo, newTip, c.tree.Best()); err != nil {
 			return change, c.fail(err)
 		}
 	}
+	return change, nil
 }
 
 // bestCandidate returns the candidate with the most work, or nil if none has more work than the
-// tip. A candidate is a stored block whose ancestors are all stored, too (see addBody). In a tie,
-// nodes "work on the first one they received" (§5). bestCandidate also forgets the candidates that
-// have failed or fallen behind.
+// tip. A candidate is a stored block whose ancestors are all stored, too (see addBody).
+// bestCandidate also forgets the candidates that have failed or fallen behind.
 func (c *Chain) bestCandidate() (best *headers.Entry) {
 	tip := c.Tip()
 	c.candidates = slices.DeleteFunc(c.candidates, func(e *headers.Entry) bool {
 		return e.Failed() || e.Work.Cmp(tip.Work) <= 0
 	})
 	for _, e := range c.candidates {
-		if best == nil {
-			best = e
-			continue
-		}
-		if d := e.Work.Cmp(best.Work); d > 0 ||
-			d == 0 && c.bodies[e].arrival < c.bodies[best].arrival {
+		if best == nil || c.beats(e, best) {
 			best = e
 		}
 	}
 	return best
 }
 
-// move is a change of the tip that was found valid and has not happened yet.
-type move struct {
-	view         *view            // the coins at the new tip
-	fork         *headers.Entry   // the last block that the old and the new chain have in common
-	path         []*headers.Entry // the new chain above the fork, the lowest block first
-	disconnected []*Block         // from the old tip down to the fork
-	connected    []*Block         // the blocks of path
-	newUndos     []newUndo        // for the blocks of path that are connected for the first time
+// beats reports whether a makes a better tip than b. In a tie, nodes "work on the first one they
+// received" (§5).
+func (c *Chain) beats(a, b *headers.Entry) bool {
+	if a.Work != b.Work {
+		return a.Work.Cmp(b.Work) > 0
+	}
+	return c.bodies[a].arrival < c.bodies[b].arrival
 }
 
-// planMove computes the move from the tip to newTip. It disconnects the blocks from the tip down
-// to the fork, and connects the blocks from the fork up to newTip, which validates them.
-//
-// It works on a view, a scratch layer of changes over the unspent coins, so an invalid block needs
-// no rollback. The error is then a [consensus.RuleError] that names the block.
+// move is a change of the tip that has not happened yet.
+type move struct {
+	fork   *headers.Entry // the last block that the old and the new chain have in common
+	newTip *headers.Entry
+	view   *view // the coins, as they are after the blocks so far
+
+	oldBranch    []*headers.Entry // from the old tip down to just above the fork
+	disconnected []*Block         // the blocks of oldBranch
+	newBranch    []*headers.Entry // from just above the fork up to newTip
+	connected    []*Block         // the blocks of newBranch
+	newUndos     []newUndo        // of the blocks that are connected for the first time
+}
+
+// newUndo is a block's undo record, which the disk does not have yet.
+type newUndo struct {
+	entry *headers.Entry
+	undo  *Undo
+}
+
+// planMove computes the move from the tip to newTip, and validates the new blocks on the way. It
+// works on a view, a scratch layer of changes over the unspent coins, so an invalid block needs no
+// rollback. The error is then a [consensus.RuleError] that names the block.
 func (c *Chain) planMove(newTip *headers.Entry) (*move, error) {
-	tip := c.Tip()
-	m := &move{view: newView(c.utxo), fork: headers.Fork(tip, newTip)}
-	for e := tip; e != m.fork; e = e.Parent() {
-		b, err := c.load(e) // the block, the ids of its transactions, and its undo record
-		if err != nil {
+	m := &move{fork: headers.Fork(c.Tip(), newTip), newTip: newTip, view: newView(c.utxo)}
+	for e := c.Tip(); e != m.fork; e = e.Parent() {
+		if err := c.disconnectBlock(m, e); err != nil {
 			return nil, err
 		}
-		if b.undo == nil {
-			return nil, ErrCorrupt
-		}
-		if err := m.view.disconnect(b.block, b.ids, uint32(e.Height), b.undo); err != nil {
-			return nil, err
-		}
-		m.disconnected = append(m.disconnected, b.block)
 	}
-	m.path = headers.After(m.fork, newTip, newTip.Height-m.fork.Height)
-	for _, e := range m.path {
-		b, err := c.load(e)
-		if err != nil {
+	for _, e := range headers.After(m.fork, newTip, newTip.Height-m.fork.Height) {
+		if err := c.connectBlock(m, e); err != nil {
 			return nil, err
 		}
-		// A block's validity depends only on its ancestors. So a block that has been connected
-		// before is valid, and its signatures need not be verified again.
-		firstTime := b.undo == nil
-		undo, err := m.view.connect(c.cfg.Params, b.block, b.ids, e.Height)
-		if err == nil && firstTime {
-			err = checkBlockSignatures(c.cfg.Params, b.block, b.ids, undo, c.cfg.Sigs)
-		}
-		if err != nil {
-			return nil, consensus.Locate(err, e.Height, e.Hash)
-		}
-		if firstTime {
-			m.newUndos = append(m.newUndos, newUndo{entry: e, undo: undo})
-		}
-		m.connected = append(m.connected, b.block)
 	}
 	return m, nil
+}
+
+// disconnectBlock takes a block of the old branch back, with its undo record (undo.go).
+func (c *Chain) disconnectBlock(m *move, e *headers.Entry) error {
+	b, err := c.archive.load(e)
+	if err != nil {
+		return err
+	}
+	if b.undo == nil { // every active block has one
+		return ErrCorrupt
+	}
+	m.oldBranch, m.disconnected = append(m.oldBranch, e), append(m.disconnected, b.block)
+	return m.view.disconnect(b.block, b.ids, uint32(e.Height), b.undo)
+}
+
+// connectBlock applies a block of the new branch, if that spends only unspent coins (connect.go),
+// and only with the signatures of their owners.
+func (c *Chain) connectBlock(m *move, e *headers.Entry) error {
+	b, err := c.archive.load(e)
+	if err != nil {
+		return err
+	}
+	undo, err := m.view.connect(c.cfg.Params, b.block, b.ids, e.Height)
+	if err != nil {
+		return consensus.Locate(err, e.Height, e.Hash)
+	}
+	// Signatures come last, because they cost more than all other checks together. A block's
+	// validity depends only on its ancestors, so they are verified only once.
+	if firstTime := b.undo == nil; firstTime {
+		if err := checkBlockSignatures(c.cfg.Params, b.block, b.ids, undo, c.cfg.Sigs); err != nil {
+			return consensus.Locate(err, e.Height, e.Hash)
+		}
+		m.newUndos = append(m.newUndos, newUndo{e, undo})
+	}
+	m.newBranch, m.connected = append(m.newBranch, e), append(m.connected, b.block)
+	return nil
+}
+
+// invalidBlock returns the block that an error of planMove proves invalid. It returns nil if there
+// is no error, or if the disk is at fault.
+func (c *Chain) invalidBlock(err error) *headers.Entry {
+	broken, ok := errors.AsType[*consensus.RuleError](err)
+	if !ok || errors.Is(err, ErrCorrupt) {
+		return nil
+	}
+	return c.tree.Get(broken.Block)
 }
 
 // applyMove changes the coins and the active chain in memory, as planned. It cannot fail.
 func (c *Chain) applyMove(m *move) {
 	m.view.flush()
-	for _, n := range m.newUndos {
-		c.bodies[n.entry].setUndo(n.undo, n.at)
-	}
-	for _, e := range c.active[m.fork.Height+1:] {
-		c.unindex(e)
-	}
-	c.active = c.active[:m.fork.Height+1]
-	for _, e := range m.path {
-		c.active = append(c.active, e)
-		c.index(e)
-	}
-}
-
-// whyInvalid returns the reason why e is invalid: a rule that e breaks, or an invalid ancestor.
-func whyInvalid(e *headers.Entry) error {
-	why := e.Failure()
-	var broken *consensus.RuleError
-	if errors.As(why, &broken) && broken.Block == e.Hash {
-		return why
-	}
-	below := consensus.Broken(consensus.ErrBadPrev, "a block below it is invalid").Because(why)
-	return consensus.Locate(below, e.Height, e.Hash)
+	c.active = append(c.active[:m.fork.Height+1], m.newBranch...)
 }

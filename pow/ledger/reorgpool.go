@@ -1,6 +1,10 @@
 package ledger
 
-import "slices"
+import (
+	"slices"
+
+	"6.824/pow/consensus"
+)
 
 // Update adapts the pool to a change that the chain has made. Transactions that are in a block now
 // leave the pool; so do those that conflict with a block, and their descendants.
@@ -22,18 +26,22 @@ func (p *Pool) Follow(change Change) {
 	}
 	for _, b := range change.Connected {
 		ids := p.chain.TxIDs(b)
-		for i, t := range b.Txs[1:] {
-			id := ids[i+1]
-			for i := range t.Inputs {
-				spender := p.spends[t.Inputs[i].Prev]
-				switch {
-				case spender == nil:
-				case spender.id == id: // the block confirms the waiting transaction
-					p.remove(spender)
-				default: // the block spends the same coin in another transaction
-					p.removeAll(spender)
-				}
-			}
+		for i, t := range b.Txs {
+			p.confirm(t, ids[i])
+		}
+	}
+}
+
+// confirm removes a transaction that is in a block now, and those that spend the same coins.
+func (p *Pool) confirm(t *Tx, id consensus.Hash) {
+	for i := range t.Inputs {
+		spender := p.spends[t.Inputs[i].Prev]
+		switch {
+		case spender == nil:
+		case spender.id == id: // its descendants stay valid
+			p.remove(spender)
+		default: // it has lost against a double spend
+			p.removeAll(spender)
 		}
 	}
 }

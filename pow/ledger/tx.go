@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"encoding/binary"
-	"slices"
 
 	"6.824/pow/consensus"
 )
@@ -109,48 +108,28 @@ func (o *Output) append(b []byte) []byte {
 	return append(binary.LittleEndian.AppendUint64(b, uint64(o.Value)), o.Owner[:]...)
 }
 
-// DecodeTx decodes a transaction that takes up all of b. Only the canonical encoding is accepted;
-// anything else is [ErrDecode]. It checks no rules: see [CheckTx]. The result shares no memory
-// with b.
-func DecodeTx(b []byte) (*Tx, error) {
-	r := &reader{b: b}
-	t := r.tx()
-	if err := r.end("transaction"); err != nil {
-		return nil, err
+// Numbers are little-endian and of fixed size, except counts, which are Bitcoin's CompactSize: one
+// byte below 253, else a byte that announces 2, 4 or 8 more. Each value has one canonical
+// encoding: a count that takes more bytes than it needs is refused.
+
+func appendCount(b []byte, n uint64) []byte {
+	switch {
+	case n < 0xfd:
+		return append(b, byte(n))
+	case n <= 0xffff:
+		return binary.LittleEndian.AppendUint16(append(b, 0xfd), uint16(n))
+	case n <= 0xffffffff:
+		return binary.LittleEndian.AppendUint32(append(b, 0xfe), uint32(n))
 	}
-	return t, nil
+	return binary.LittleEndian.AppendUint64(append(b, 0xff), n)
 }
 
-func (r *reader) tx() *Tx {
-	t := &Tx{}
-	if n := r.count(inputSize, "inputs"); n > 0 {
-		t.Inputs = make([]Input, n)
-		for i := range t.Inputs {
-			t.Inputs[i].Prev = r.outPoint()
-			copy(t.Inputs[i].Signature[:], r.take(SignatureSize, "signature"))
-		}
-	} else {
-		t.Height = r.uint32("coinbase height")
-		t.Extra = slices.Clone(r.take(r.count(1, "coinbase extra bytes"), "coinbase extra bytes"))
-		if len(t.Extra) == 0 {
-			t.Extra = nil
-		}
+func countSize(n int) int {
+	switch {
+	case n < 0xfd:
+		return 1
+	case n <= 0xffff:
+		return 3
 	}
-	if n := r.count(outputSize, "outputs"); n > 0 {
-		t.Outputs = make([]Output, n)
-		for i := range t.Outputs {
-			t.Outputs[i] = r.output()
-		}
-	}
-	return t
-}
-
-func (r *reader) outPoint() OutPoint {
-	return OutPoint{r.hash("output's transaction"), r.uint32("output's index")}
-}
-
-func (r *reader) output() (o Output) {
-	o.Value = Amount(r.uint64("amount"))
-	copy(o.Owner[:], r.take(KeySize, "owner"))
-	return o
+	return 5
 }

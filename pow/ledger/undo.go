@@ -48,34 +48,3 @@ func (v *view) disconnect(b *Block, ids []consensus.Hash, height uint32, undo *U
 	}
 	return nil
 }
-
-// Append appends the encoding of u.
-func (u *Undo) Append(b []byte) []byte {
-	b = appendCount(b, uint64(len(u.Spent)))
-	for i := range u.Spent {
-		b = u.Spent[i].append(b)
-	}
-	return b
-}
-
-// DecodeUndo decodes an undo record that takes up all of b. Only the canonical encoding is
-// accepted; anything else is [ErrDecode].
-func DecodeUndo(b []byte) (*Undo, error) {
-	r := &reader{b: b}
-	u := r.undo()
-	if err := r.end("undo record"); err != nil {
-		return nil, err
-	}
-	return u, nil
-}
-
-func (r *reader) undo() *Undo {
-	u := &Undo{}
-	if n := r.count(coinSize, "spent coins"); n > 0 {
-		u.Spent = make([]Coin, n)
-		for i := range u.Spent {
-			u.Spent[i] = r.coin()
-		}
-	}
-	return u
-}
