@@ -29,12 +29,7 @@ func (n *Node) broadcastTx(t *ledger.Tx, id consensus.Hash, from *peer) error {
 	if err := n.pool.Add(t); err != nil {
 		return err
 	}
-	for _, p := range n.peers {
-		if p != from {
-			n.queueTxAnnouncement(p, id)
-		}
-	}
-	n.retryOrphans(id) // transactions that spend from t and have arrived before t
+	n.relayTx(id, from)
 	return nil
 }
 
@@ -76,8 +71,6 @@ func findProofOfWork(
 // from a peer: acceptBlocks checks it and makes it the tip, and onNewTip calls broadcastBlock.
 func (n *Node) onProofOfWork(block *ledger.CheckedBlock) error {
 	err := n.acceptBlocks(block)
-	// The node refuses its own block as too new if the chain's dates are far ahead of its clock.
-	n.warnOfClock(&n.ownClockWarning, n.cfg.Name, err)
 	if n.chain.Err() == nil { // the disk has not failed
 		n.observe(Event{Kind: Mined, Tip: n.chain.Tree().Get(block.Hash()), Err: err})
 		n.workOnNextBlock() // even if the block has not become the tip

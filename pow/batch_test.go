@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/pow/consensus"
+	"6.824/pow/internal/tasks"
 	"6.824/pow/ledger"
 )
 
@@ -148,7 +149,7 @@ func TestMinerWaitsWhileItsBlockIsChecked(t *testing.T) {
 	onRig(t, Config{HashRate: 1}, func(r *rig) {
 		r.do(func() {
 			long := func() { time.Sleep(time.Minute) }
-			r.n.runTask(&r.n.tasks.txs, allowancePerEvent+1, long, func() {})
+			r.n.tasks.Run(tasks.Txs, tasks.Allowance+1, long, func() {})
 		})
 		r.sleep(time.Minute - 1)
 		r.expect()

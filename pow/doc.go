@@ -25,21 +25,32 @@
 // # The rest of the node
 //
 //	node.go      the node's state, its start and its end
-//	loop.go      its event loop, and long computations outside the loop
+//	loop.go      its event loop
 //	messages.go  the protocol
-//	serve.go     the RPC handlers
-//	extra_*.go   settings, peers, requests with timeouts and backoff, queries, and the wallet
+//	config.go    its settings
+//	events.go    what it tells its user
 //
 // # Hardening
 //
-// The paper leaves out attacks on a node's memory, disk and time. The algorithm can be read
-// without the defenses against them, which are in extra_hardening.go and below internal:
+// The paper leaves out slow links, and attacks on a node's memory, disk and time. The algorithm can
+// be read without the defenses against them, which wrap it: they screen each message before the
+// files above see it, and decide when a request is sent. extra_node.go lists their state.
 //
-//	presync     stores a peer's headers only once they have shown enough work
-//	peerauth    recognizes which peer has sent a message
-//	ratelimit   bounds the messages of each peer, and those of all other callers together
-//	txcache     keeps a bounded number of orphaned and rejected transactions
-//	timers      finds the peers for which something is due, among thousands
+//	extra_serve.go     the RPC handlers, which bound the cost of each call
+//	extra_requests.go  timeouts, backoff, and far peers
+//	extra_blocks.go    screens announced headers, and spreads the download of blocks
+//	extra_presync.go   stores a peer's headers only once they have shown enough work
+//	extra_txrelay.go   queues announced transactions, and keeps orphaned and rejected ones
+//	extra_callers.go   recognizes which peer has sent a message
+//	extra_bans.go      ignores peers that lie
+//	extra_loop.go      lets replies overtake a flood
+//
+// The mechanisms that need no node are below internal. The other files extra_*.go are for the
+// node's user and operator: peers, queries, the wallet, and warnings.
+//
+// A peer is heard however long its round trip is. But no peer keeps the node from asking another
+// one for a block for longer than [Limits].RequestTime. So a block may be downloaded from each of
+// the peers whose round trips take over half of that time.
 //
 // No honest peer can be framed. Anybody can send a message in a peer's name, so incoming messages
 // never get a peer banned. Only a reply to the node's own request does, because only the peer can

@@ -74,7 +74,7 @@ func (n *Node) compareTxs(compare comparison) {
 
 func (n *Node) compareBudget(compare comparison, sender string, b *ratelimit.Budget) {
 	waiting := 0
-	for _, e := range n.unsolicited {
+	for _, e := range n.backlog {
 		if e.sender == b {
 			waiting++
 		}

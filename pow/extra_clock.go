@@ -22,6 +22,12 @@ const (
 // miner. Each source has its own, so that none can use up the warning about another.
 type clockWarning struct{ mutedUntil time.Duration }
 
+// clockWarnings is the state of a node's warnings, except those about its peers.
+type clockWarnings struct {
+	ownClockWarning  clockWarning  // about the blocks that this node mines
+	nextClockWarning time.Duration // none is logged before this time
+}
+
 // warnOfClock logs a warning if err refuses a block for being dated too far ahead, unless its
 // source has sent such a block within clockQuietTime. It reports whether it has logged.
 func (n *Node) warnOfClock(w *clockWarning, source string, err error) (logged bool) {
@@ -42,10 +48,10 @@ func (n *Node) warnOfClock(w *clockWarning, source string, err error) (logged bo
 	return true
 }
 
-// onRefusedHeader tells the user if err refuses a header for its date. The header must be known to
+// warnOfPeersClock tells the user if err refuses a header for its date. The header must be known to
 // come from p, or a stranger could use up the warning about p. A peer's block needs no such call,
 // because the node requests only blocks whose headers it has accepted.
-func (n *Node) onRefusedHeader(p *peer, err error) {
+func (n *Node) warnOfPeersClock(p *peer, err error) {
 	logged := n.warnOfClock(&p.clockWarning, p.Name, err)
 	if logged {
 		n.observe(Event{Kind: Refused, Peer: p.Name, Err: err})

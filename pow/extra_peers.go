@@ -34,10 +34,9 @@ func (n *Node) AddPeer(to Peer) (err error) {
 
 func (n *Node) addPeer(to Peer) *peer {
 	limits := n.cfg.Limits
-	p := &peer{
-		Peer: to, blocksPerRequest: limits.Blocks, bannedUntil: n.rememberedBans[to.Name],
-		budget: ratelimit.New(limits.Mailbox, limits.Announced), passes: peerauth.New(n.cfg.Rand),
-	}
+	p := &peer{Peer: to}
+	p.blocksPerRequest, p.bannedUntil = limits.Blocks, n.rememberedBans[to.Name]
+	p.budget, p.passes = ratelimit.New(limits.Mailbox, limits.Announced), peerauth.New(n.cfg.Rand)
 	p.timer = n.peerTimers.NewTimer(p)
 	n.peers = append(n.peers, p)
 	n.peersMu.Lock()
@@ -65,13 +64,6 @@ func (n *Node) RemovePeer(name string) (err error) {
 		delete(n.byName, name)
 		return nil
 	})
-}
-
-// peerNamed returns the peer with a name, or nil. Any goroutine may call it.
-func (n *Node) peerNamed(name string) *peer {
-	n.peersMu.RLock()
-	defer n.peersMu.RUnlock()
-	return n.byName[name]
 }
 
 // onPeerTimer gives up p's overdue requests, sends p whatever is waiting to be sent, and sets p's

@@ -84,7 +84,9 @@ func TestRemovedPeerIsSentNothing(t *testing.T) {
 func TestRememberedBansAreBoundedAndExpire(t *testing.T) {
 	n := stoppedNode(t, Limits{})
 	remove := func(name string, until time.Duration) {
-		n.rememberBan(&peer{Peer: Peer{Name: name}, bannedUntil: until})
+		p := &peer{Peer: Peer{Name: name}}
+		p.bannedUntil = until
+		n.rememberBan(p)
 	}
 	remove("honest", 0)
 	require.Empty(t, n.rememberedBans)

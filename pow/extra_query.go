@@ -2,7 +2,6 @@ package pow
 
 import (
 	"6.824/pow/consensus"
-	"6.824/pow/headers"
 	"6.824/pow/ledger"
 )
 
@@ -56,28 +55,4 @@ func (n *Node) Confirmations(tx consensus.Hash) (k int, err error) {
 func (n *Node) History(owner ledger.Key) (h []ledger.Movement, err error) {
 	err = n.View(func(c *ledger.Chain, _ *ledger.Pool) { h = c.History(owner) })
 	return h, err
-}
-
-// EventKind says what has happened to a node.
-type EventKind string
-
-// The kinds of events.
-const (
-	Started EventKind = "started" // the node has read its disk, and continues from Tip
-	Mined   EventKind = "mined"   // the node has found block Tip; Err is set if it is refused
-	Moved   EventKind = "moved"   // Change has moved the tip to Tip
-	Refused EventKind = "refused" // Peer has sent something that breaks the rule in Err
-	Banned  EventKind = "banned"  // the node ignores Peer for Limits.Ban, because of Err
-	Stalled EventKind = "stalled" // Peer did not answer in time
-	Failed  EventKind = "failed"  // Err has stopped the node
-)
-
-// Event is a change of a node, or something that the node has noticed. See [Config].Observe.
-type Event struct {
-	Kind   EventKind
-	Tip    *headers.Entry // of Started, Mined and Moved
-	Change ledger.Change  // of Moved; in Started, Connected is the whole chain unless OmitChain
-	Supply ledger.Amount  // of Started and Moved: the value of all unspent outputs
-	Peer   string         // of Refused, Banned and Stalled
-	Err    error
 }

@@ -1,15 +1,14 @@
 package pow
 
 import (
+	"sync/atomic"
 	"time"
 
 	"6.824/labrpc/loop"
 	"6.824/pow/consensus"
 )
 
-// This file sends messages to peers, and gives up requests that get no reply. It also fills in the
-// fields that identify the sender, so that the relay of blocks and transactions need not know
-// them.
+// This file sends messages to peers, and gives up requests that get no reply.
 
 // sendAnnounce sends p an announcement, unless p is banned. There is no reply.
 func (n *Node) sendAnnounce(p *peer, args *AnnounceArgs) {
@@ -17,25 +16,6 @@ func (n *Node) sendAnnounce(p *peer, args *AnnounceArgs) {
 		args.From, args.Pass, args.Network = n.cfg.Name, p.passes.Held(), n.network
 		p.End.Send("Node.Announce", args)
 	}
-}
-
-// sendGetHeaders requests headers from p, and has the loop call onReply with the reply.
-func (n *Node) sendGetHeaders(p *peer, locator []consensus.Hash, onReply func(*HeadersReply)) {
-	req := &request{kind: headersRequest}
-	args := &GetHeadersArgs{Locator: locator, From: n.cfg.Name, Pass: p.passes.Held(),
-		Give: p.passes.Issued()}
-	send(n, p, req, "Node.GetHeaders", args, func(r *HeadersReply) {
-		n.endRequest(p, req)
-		n.onSeal(p, r.Seal)
-		onReply(r)
-	})
-}
-
-// sendGetTxs requests transactions from p. The reply goes to processTxs.
-func (n *Node) sendGetTxs(p *peer, ids []consensus.Hash) {
-	req := &request{kind: txsRequest, hashes: ids, claims: true}
-	args := &GetTxsArgs{IDs: ids, From: n.cfg.Name, Pass: p.passes.Held()}
-	send(n, p, req, "Node.GetTxs", args, func(r *TxsReply) { n.processTxs(p, req, ids, r.Txs) })
 }
 
 // requestKind says what a request asks for. Each peer has at most one request of a kind in flight.
@@ -58,6 +38,15 @@ type request struct {
 	deadline time.Duration // when the request counts as stalled; loop.Never once it has a reply
 }
 
+// requests is the state of a node's requests to one peer.
+type requests struct {
+	inFlight     [requestKinds]*request
+	openCalls    atomic.Int32  // RPCs that have not returned, including stalled ones
+	stalls       int           // unanswered requests in a row
+	backoffUntil time.Duration // nothing is requested before this time
+	farTimeout   time.Duration // 0 unless the peer is far: see measureDistance
+}
+
 // maxOpenCalls bounds the RPCs to one peer that have not returned. An RPC takes memory even after
 // the node has given up its request, and a peer may neither answer nor hang up.
 const maxOpenCalls = 200
@@ -70,7 +59,8 @@ func (n *Node) canRequest(p *peer, kind requestKind) bool {
 
 // send sends a request to p, and has the loop call onReply with the reply. onReply must call
 // endRequest when it has validated the reply, which may be in a later event. If the RPC fails or
-// the deadline passes first, the request goes to onStall.
+// the deadline passes first, the request goes to onStall. Late blocks and transactions still go to
+// onReply: on a slow link, a second request for them would be just as late.
 func send[R anyReply](n *Node, p *peer, req *request, method string, args any, onReply func(*R)) {
 	req.sentAt, req.timeout = n.now, n.cfg.Limits.RequestTime
 	if !req.claims {
@@ -87,24 +77,32 @@ func send[R anyReply](n *Node, p *peer, req *request, method string, args any, o
 			if err == nil {
 				err = n.checkNetwork(p, (*reply).network())
 			}
-			if err == nil {
-				n.measureDistance(p, req)
-			}
-			switch late := p.inFlight[req.kind] != req; {
-			case late && (err != nil || n.banned(p)):
-			case late && req.kind == headersRequest: // the sync may have moved on since
-				n.requestHeaders(p)
-			case late: // on a slow link, a second request would be just as late
-				onReply(reply)
-			case err != nil:
-				n.onStall(p, req)
-			default:
-				req.deadline = loop.Never
-				p.stalls = 0
+			if usable := n.onReturn(p, req, err); usable {
 				onReply(reply)
 			}
 		})
 	})
+}
+
+// onReturn handles the end of req's RPC, and reports whether there is a reply to use.
+func (n *Node) onReturn(p *peer, req *request, err error) (usable bool) {
+	late := p.inFlight[req.kind] != req
+	if err != nil {
+		if !late {
+			n.onStall(p, req)
+		}
+		return false
+	}
+	n.measureDistance(p, req)
+	switch {
+	case !late:
+		req.deadline, p.stalls = loop.Never, 0
+		return true
+	case req.kind == headersRequest: // the sync may have moved on, so ask again with more time
+		n.requestHeaders(p)
+		return false
+	}
+	return !n.banned(p)
 }
 
 // measureDistance learns from the reply to req whether p is far: its round trip comes close to
@@ -150,47 +148,7 @@ func (n *Node) onStall(p *peer, req *request) {
 	p.backoffUntil = n.now + 100*time.Millisecond<<p.stalls
 	n.observe(Event{Kind: Stalled, Peer: p.Name})
 	if req.kind == blocksRequest {
-		n.backOffBlocks(p)
+		p.backOffBlocks(n.now)
 		n.requestBlocksFromAll()
 	}
-}
-
-// adaptBlockRequests adapts the next request for blocks to the way p has answered req, with count
-// blocks. A block is requested from one peer at a time, so a slow peer delays every block that it
-// is asked for. A peer that answers slowly or incompletely is therefore asked for fewer blocks.
-func (n *Node) adaptBlockRequests(p *peer, req *request, count int) {
-	slow := n.now-req.sentAt > req.timeout/2
-	if slow || count < len(req.hashes) {
-		p.blocksPerRequest = max(count/2, 1)
-	} else {
-		p.blocksPerRequest = min(2*p.blocksPerRequest, n.cfg.Limits.Blocks)
-	}
-	if count > 0 {
-		p.blockFailures, p.blocksBackoffUntil = 0, 0
-	} else {
-		n.backOffBlocks(p)
-	}
-}
-
-// backOffBlocks stops asking p for blocks, for a time that doubles with each failure in a row: p
-// has sent none of the blocks whose headers it has sent.
-func (n *Node) backOffBlocks(p *peer) {
-	p.blocksBackoffUntil = n.now + time.Second<<p.blockFailures
-	p.blockFailures = min(p.blockFailures+1, maxDoublings)
-}
-
-// checkNetwork returns an error if p's reply comes from another network. It logs only the first
-// such reply in a row.
-func (n *Node) checkNetwork(p *peer, id NetworkID) error {
-	logged := p.onOtherNetwork
-	p.onOtherNetwork = n.isOtherNetwork(id)
-	if !p.onOtherNetwork {
-		return nil
-	}
-	err := consensus.Broken(ErrOtherNetwork, "its genesis, rules or limits on messages differ")
-	n.observe(Event{Kind: Refused, Peer: p.Name, Err: err})
-	if !logged {
-		n.cfg.Logger.Warn("pow: ignoring a peer", "node", n.cfg.Name, "peer", p.Name, "err", err)
-	}
-	return err
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/pow/internal/tasks"
 )
 
 // The backoff doubles with each unanswered request, up to a bound, and starts over at a reply.
@@ -164,7 +166,7 @@ func TestReplyDoesNotStallWhileItIsValidated(t *testing.T) {
 		r.expect("a GetBlocks m1")
 		r.do(func() {
 			long := func() { time.Sleep(time.Minute) }
-			r.n.runTask(&r.n.tasks.txs, allowancePerEvent+1, long, func() {})
+			r.n.tasks.Run(tasks.Txs, tasks.Allowance+1, long, func() {})
 		})
 		a.sendBlocks("m1")
 		r.expectAfter(time.Minute, "moved m1")

@@ -8,8 +8,6 @@ import (
 // This file lets a node catch up when it has missed blocks. The node sends a peer a locator, a
 // list of hashes from its own chain, and the peer replies with the headers that follow them. The
 // node stores these headers, and then downloads their blocks as usual (blockrelay.go).
-//
-// On a first reading, skip presync and lowWorkUntil: they keep out cheap headers.
 
 // requestHeaders asks p for the headers of its chain that this node lacks.
 func (n *Node) requestHeaders(p *peer) { n.requestHeadersAfter(p, nil) }
@@ -17,24 +15,10 @@ func (n *Node) requestHeaders(p *peer) { n.requestHeadersAfter(p, nil) }
 // requestHeadersAfter asks p for the headers that follow after, the last header of an earlier
 // reply. If after is nil, p finds the starting point from the locator.
 func (n *Node) requestHeadersAfter(p *peer, after *consensus.Hash) {
-	if !n.canRequest(p, headersRequest) {
-		// The reply to a request in flight may be too old to contain the headers that are wanted.
-		p.wantHeaders = p.inFlight[headersRequest] != nil
-		return
+	after, due := n.headersDue(p, after) // there is one request at a time
+	if due {
+		n.sendGetHeaders(p, after, n.locator(p, after))
 	}
-	if after == nil && p.presync != nil { // resume a presync whose last request has stalled
-		after = new(p.presync.Position())
-	}
-	if after == nil && n.now < p.lowWorkUntil {
-		return
-	}
-	n.sendGetHeaders(p, n.locator(p, after), func(r *HeadersReply) {
-		n.onHeaders(p, after, r)
-		if p.wantHeaders && p.inFlight[headersRequest] == nil {
-			p.wantHeaders = false
-			n.requestHeaders(p)
-		}
-	})
 }
 
 // locator returns hashes of headers that this node has, in the order of preference. p replies with
@@ -62,80 +46,36 @@ func (n *Node) locator(p *peer, after *consensus.Hash) (locator []consensus.Hash
 	return locator[:min(len(locator), headers.MaxLocator)]
 }
 
-// headerBatch is the headers of one reply that remain to be handled.
-type headerBatch struct {
-	headers   []consensus.Header
-	continues bool // headers[0] is where the request asked the peer to begin
-	more      bool // the peer may have further headers, and should be asked for them
+// findHeaders answers a peer's request: it returns the headers of the active chain that follow the
+// locator.
+func (n *Node) findHeaders(locator []consensus.Hash) []*headers.Entry {
+	tip := n.chain.Tip()
+	return headers.After(n.chain.Tree().Locate(locator, tip), tip, n.cfg.Limits.Headers)
 }
 
-// onHeaders handles p's reply to a request for the headers that follow after, which may be nil. It
-// stores the new headers, and then requests further headers and the blocks.
-func (n *Node) onHeaders(p *peer, after *consensus.Hash, r *HeadersReply) {
-	hs, ok := splitHeaders(n.cfg.Params, r.Headers, n.cfg.Limits.Headers)
-	switch {
-	case !ok:
-		n.ban(p, consensus.Broken(consensus.ErrHighHash,
-			"headers without proof of work, or not in a line"))
-		return
-	case len(hs) == 0:
-		p.presync = nil
-		return
-	case p.presync != nil && p.presync.Redownloading():
-		n.onRedownloadedHeaders(p, hs)
-		return
+// onHeaders handles the headers that p has replied with, at least one. It stores them, and requests
+// their blocks. If the reply was full, p may have more headers. The error is that of storeHeaders.
+func (n *Node) onHeaders(p *peer, hs []consensus.Header, more bool) error {
+	if err := n.storeHeaders(p, hs); err != nil {
+		return err
 	}
-	// A full reply means that p may have more headers. Ask for them only if the reply began at the
-	// requested place: then every request leads further up one chain, and never in a circle.
-	continues := after == nil || hs[0].Prev == *after
-	batch := headerBatch{hs, continues, continues && len(hs) == n.cfg.Limits.Headers}
-
-	// Skip the headers that are stored already. They need not have the minimum work: an honest
-	// peer that is still catching up has only such headers.
-	for len(batch.headers) > 0 {
-		e := n.chain.Tree().Get(batch.headers[0].Hash())
-		if e == nil {
-			break
-		}
-		if e.Failed() {
-			n.ban(p, knownInvalid(e))
-			return
-		}
-		p.updateBest(e)
-		p.presync = nil // another peer has overtaken it; what follows builds on a stored header
-		batch.headers, batch.continues = batch.headers[1:], false
-	}
-	if len(batch.headers) > 0 {
-		enoughWork := n.presyncHeaders(p, batch)
-		if !enoughWork {
-			return
-		}
-		if err := n.storeHeaders(p, batch.headers); err != nil {
-			return
-		}
-	}
-	if batch.more {
+	if more {
 		n.requestHeadersAfter(p, new(hs[len(hs)-1].Hash()))
 	}
 	n.requestBlocks(p)
+	return nil
 }
 
 // storeHeaders adds headers from p to the tree of headers. It stops at the first header that the
-// tree refuses, and returns the reason after it has dealt with p: an invalid header gets p banned,
-// but a header that is only dated too far ahead does not.
+// tree refuses, and returns the reason.
 func (n *Node) storeHeaders(p *peer, hs []consensus.Header) error {
 	for i := range hs {
 		e, err := n.chain.AddHeader(&hs[i], n.unixTime())
-		if err == nil && e.Failed() {
-			err = knownInvalid(e)
-		}
 		if err != nil {
-			if class, ok := consensus.ClassOf(err); ok && class == consensus.Invalid {
-				n.ban(p, err)
-			}
-			n.onRefusedHeader(p, err)
-			n.requestBlocks(p) // of the headers before the refused one
 			return err
+		}
+		if e.Failed() {
+			return knownInvalid(e)
 		}
 		p.updateBest(e)
 	}

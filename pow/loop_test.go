@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/pow/consensus"
+	"6.824/pow/internal/tasks"
 )
 
 // Within one event, the loop runs tasks itself until their costs exceed its allowance. One task
@@ -15,9 +16,9 @@ import (
 func TestWhereAndWhenTasksRun(t *testing.T) {
 	onRig(t, Config{}, func(r *rig) {
 		n := r.n
-		run := func(name string, queue *[]task, cost int, then func()) {
+		run := func(name string, queue tasks.Queue, cost int, then func()) {
 			var where string
-			n.runTask(queue, cost, func() {
+			n.tasks.Run(queue, cost, func() {
 				if where = "on the loop"; !onTheLoop() {
 					where = "outside"
 					time.Sleep(time.Second)
@@ -30,14 +31,14 @@ func TestWhereAndWhenTasksRun(t *testing.T) {
 		nothing := func() {}
 		for range 2 {
 			r.do(func() {
-				run("first", &n.tasks.txs, allowancePerEvent-1, func() {
-					run("nested", &n.tasks.txs, 1, nothing)
+				run("first", tasks.Txs, tasks.Allowance-1, func() {
+					run("nested", tasks.Txs, 1, nothing)
 				})
 				r.note("returned")
-				run("over", &n.tasks.txs, 1, nothing)
-				run("small", &n.tasks.txs, 0, nothing)
-				run("large", &n.tasks.blocks, allowancePerEvent+1, nothing)
-				run("full", &n.tasks.blocks, allowancePerEvent, nothing)
+				run("over", tasks.Txs, 1, nothing)
+				run("small", tasks.Txs, 0, nothing)
+				run("large", tasks.Blocks, tasks.Allowance+1, nothing)
+				run("full", tasks.Blocks, tasks.Allowance, nothing)
 			})
 			r.expect("first on the loop", "nested on the loop", "returned")
 			r.expectAfter(time.Second, "over outside")

@@ -1,10 +1,10 @@
 package pow
 
 import (
-	"encoding/binary"
-	"fmt"
+	"slices"
 
 	"6.824/pow/consensus"
+	"6.824/pow/ledger"
 )
 
 // The protocol of the service Node. Announcements are one-way messages; everything else is a call.
@@ -90,29 +90,21 @@ func splitHeaders(p *consensus.Params, b []byte, limit int) (hs []consensus.Head
 	return hs, true
 }
 
-// A NetworkID is a hash of what the nodes of a network must have in common: genesis, the
-// [consensus.Params.Rules], and the [Limits] on messages. Announcements and replies carry the
-// sender's id, and a node with another id ignores them. Zero means that the sender does not state
-// its id. The id guards against mistakes of configuration, not against lies.
-type NetworkID uint32
-
-// ErrOtherNetwork refuses a reply with another [NetworkID]. The peer is retried, not banned: its
-// address may lead to the right node again soon.
-var ErrOtherNetwork = &consensus.Rule{Name: "other-network", Class: consensus.Policy,
-	Doc: "peers have the same genesis, rules and limits on messages"}
-
-func networkOf(p *consensus.Params, l Limits) NetworkID {
-	text := fmt.Appendln(nil, p.Genesis.Hash(), p.Rules(), l.Headers, l.Blocks, l.Txs)
-	hash := consensus.DoubleSHA256(text)
-	return NetworkID(max(1, binary.LittleEndian.Uint32(hash[:])))
+// decodeBlocks decodes blocks whose hashes must occur in expected, in the same order. With an
+// error, it returns the blocks before the wrong one.
+func decodeBlocks(params *consensus.Params, encoded [][]byte,
+	expected []consensus.Hash) (blocks []*ledger.CheckedBlock, err error) {
+	for _, b := range encoded {
+		block, err := ledger.DecodeChecked(params, b)
+		if err != nil {
+			return blocks, err
+		}
+		i := slices.Index(expected, block.Hash())
+		if i < 0 {
+			return blocks,
+				consensus.Broken(ledger.ErrDecode, "block %v was not asked for", block.Hash())
+		}
+		blocks, expected = append(blocks, block), expected[i+1:]
+	}
+	return blocks, nil
 }
-
-// isOtherNetwork reports whether a message with this id comes from another network.
-func (n *Node) isOtherNetwork(id NetworkID) bool { return id != 0 && id != n.network }
-
-// anyReply is the reply to a request.
-type anyReply interface{ network() NetworkID }
-
-func (r HeadersReply) network() NetworkID { return r.Network }
-func (r BlocksReply) network() NetworkID  { return r.Network }
-func (r TxsReply) network() NetworkID     { return r.Network }

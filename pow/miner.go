@@ -2,12 +2,10 @@ package pow
 
 import (
 	"context"
-	"errors"
 	"math"
 	"time"
 
 	"6.824/labrpc/loop"
-	"6.824/pow/consensus"
 	"6.824/pow/ledger"
 )
 
@@ -88,9 +86,7 @@ func (n *Node) onBatchEnd() {
 		return
 	}
 	n.miner.found, n.miner.batchEnd = nil, loop.Never
-	var block *ledger.CheckedBlock
-	check := func() { block = ledger.Checked(n.cfg.Params, b) }
-	n.runTask(&n.tasks.blocks, costOfBytes(b.Size()), check, func() { _ = n.onProofOfWork(block) })
+	n.checkMinedBlock(b) // and then onProofOfWork
 }
 
 // resetMiner drops the current batch, if there is one, and leaves the miner idle.
@@ -125,37 +121,4 @@ func (n *Node) Hashes() (tried uint64, err error) {
 		return nil
 	})
 	return tried, err
-}
-
-// errStale means that the tip has moved while Generate was searching.
-var errStale = errors.New("the block does not build on the tip")
-
-// Generate mines a block on the tip, on the caller's goroutine and at its full speed, and returns
-// the block's hash once it is the tip and on the disk. The error is that of ctx, that of the
-// ledger, or [ErrDead].
-func (n *Node) Generate(ctx context.Context, payout ledger.Key) (consensus.Hash, error) {
-	const tries = 1 << 20 // per block; the next block has the latest tip and transactions
-	for ctx.Err() == nil {
-		var b *ledger.Block
-		if err := n.onLoop(func() error { b = n.collectBlock(payout); return nil }); err != nil {
-			return consensus.Hash{}, err
-		}
-		if _, found := findProofOfWork(ctx, b, tries); !found {
-			continue
-		}
-		block := ledger.Checked(n.cfg.Params, b)
-		err := n.onLoop(func() error {
-			if n.chain.Tip().Hash != b.Header.Prev {
-				return errStale
-			}
-			return n.onProofOfWork(block)
-		})
-		switch {
-		case errors.Is(err, ErrDead):
-			return consensus.Hash{}, err
-		case !errors.Is(err, errStale):
-			return b.Hash(), err
-		}
-	}
-	return consensus.Hash{}, ctx.Err()
 }

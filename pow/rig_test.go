@@ -2,7 +2,6 @@ package pow
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
@@ -73,8 +72,7 @@ func onRig(t *testing.T, cfg Config, f func(*rig)) {
 		chain, err := ledger.Open(ledger.Config{Params: p, Disk: cfg.Disk,
 			CacheBytes: cfg.CacheBytes})
 		require.NoError(t, err)
-		r.n = newNode(cfg, chain)
-		r.n.alive, r.n.die = context.WithCancel(context.Background())
+		r.n = extend(newNode(cfg, chain))
 		defer r.n.Kill()
 		r.n.post(func() {
 			if r.n.onStart(); !polls {
@@ -90,7 +88,7 @@ func onRig(t *testing.T, cfg Config, f func(*rig)) {
 	})
 }
 
-func (r *rig) turn(now time.Duration, batch []event) (deadline time.Duration, ok bool) {
+func (r *rig) turn(now time.Duration, batch []func()) (deadline time.Duration, ok bool) {
 	r.sleeps.Load()
 	r.checkUnchanged()
 	deadline, ok = r.n.turn(now, batch)
@@ -99,7 +97,7 @@ func (r *rig) turn(now time.Duration, batch []event) (deadline time.Duration, ok
 		r.checkInventory()
 		ts := r.n.tasks
 		assert.Greater(r, deadline, now, "the loop spins")
-		assert.True(r, ts.offLoop || len(ts.blocks)+len(ts.txs) == 0, "a task is forgotten")
+		assert.True(r, ts.Busy() || ts.Waiting() == 0, "a task is forgotten")
 	}
 	return deadline, ok && !r.Failed()
 }
@@ -110,7 +108,7 @@ func (r *rig) summary() []any {
 	state := []any{
 		n.chain.Tip(), n.pool.Len(), n.orphans.Len(), len(n.inventory), len(n.blocksInFlight),
 		len(n.peers), len(n.rememberedBans), n.peerTimers.Next(), n.nextPoll,
-		len(n.tasks.blocks), len(n.tasks.txs), n.tasks.offLoop,
+		n.tasks.Waiting(), n.tasks.Busy(),
 		m.phase, m.tried, m.batchEnd, m.found, m.cancel == nil,
 	}
 	for _, id := range r.txIDs {

@@ -155,7 +155,8 @@ func TestDisconnectChecksEveryCoin(t *testing.T) {
 	} {
 		v := newView(w.chain.utxo)
 		spoil(v)
-		require.ErrorIs(t, v.disconnect(b, b.TxIDs(), 4, w.chain.archive.blocks[e].undo), ErrCorrupt, i)
+		undo := w.chain.archive.blocks[e].undo
+		require.ErrorIs(t, v.disconnect(b, b.TxIDs(), 4, undo), ErrCorrupt, i)
 	}
 }
 

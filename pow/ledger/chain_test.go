@@ -306,7 +306,7 @@ func TestRandomForks(t *testing.T) {
 				require.False(t, bad[tip.Hash])
 				for _, other := range blocks {
 					if e := w.chain.Tree().Get(hashes[other]); e != nil && !bad[e.Hash] &&
-						w.chain.bodies[e].isComplete() {
+						w.chain.Complete(e) {
 						require.LessOrEqual(t, e.Work.Cmp(tip.Work), 0)
 					}
 				}

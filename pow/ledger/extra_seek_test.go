@@ -44,7 +44,7 @@ func requireSame(t *testing.T, want, got *Chain) {
 	require.Equal(t, want.Tip().Hash, got.Tip().Hash)
 	require.Equal(t, want.UTXO().Digest(), got.UTXO().Digest())
 	require.Equal(t, want.History(alice.key), got.History(alice.key))
-	for e, b := range want.bodies {
+	for e, b := range want.archive.blocks {
 		if !e.Failed() {
 			require.Equal(t, b.block, got.Block(e.Hash))
 			for _, id := range b.ids {

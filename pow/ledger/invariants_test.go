@@ -301,7 +301,7 @@ func TestOnlyAChainsOwnBlockHasItsIDsAtHand(t *testing.T) {
 	b := w.build(w.chain.Tip(), 0)
 	require.Equal(t, b.TxIDs(), w.chain.TxIDs(b))
 	e := w.add(b)
-	require.Same(t, &w.chain.bodies[e].ids[0], &w.chain.TxIDs(b)[0])
+	require.Same(t, &w.chain.archive.blocks[e].ids[0], &w.chain.TxIDs(b)[0])
 	require.Empty(t, w.chain.TxIDs(&Block{Header: b.Header}))
 }
 

@@ -298,7 +298,7 @@ func farPeers(n *network) {
 	liar.ignore(func(what requestKind, _ int) bool { return what == requestBlocks })
 	liar.serve(line...)
 	liar.announce(line[blocks], 1)
-	n.await(5*roundTrip, func() bool { return n.known(1) > blocks+1 })
+	n.await(5*roundTrip, func() bool { return liar.Asked(requestBlocks) > 0 })
 	peer.serve(line...)
 	peer.announce(line[blocks], 1)
 	n.reaches(time.Second, blocks+1, 1)

@@ -46,9 +46,9 @@ var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 	// The suite computes the first difficulty from Bitcoin's number formats.
 	`pow/consensus/(compact|hash|header|params|rule|uint256|work).go:.*`,
 	// Encodings and accessors of types that it names
-	`pow/ledger/((tx|extra_wire).go:.*|mempool.go:Get|extra_query.go:(Height|Confirmations))`,
+	`pow/ledger/(tx.go:.*|mempool.go:Get|lookup.go:Height|extra_query.go:Confirmations)`,
 	`pow/ledger/(extra_evict.go:(less|score|Before|SetIndex|Len|Less|Swap|Push|Pop))`,
-	`pow/ledger/extra_signatures.go:NewSigCache`,
+	`pow/ledger/extra_sigcache.go:NewSigCache`,
 }, "|") + `)$`)
 
 var function = regexp.MustCompile(`(?m)^func (?:\(.*?\) )?(\w+)`)

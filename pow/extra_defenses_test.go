@@ -24,8 +24,8 @@ func stoppedNode(t *testing.T, limits Limits, peers ...string) *Node {
 	p := consensus.Lab()
 	chain, err := ledger.Open(ledger.Config{Params: p})
 	require.NoError(t, err)
-	n := newNode(Config{Params: p, Limits: limits.withDefaults(p), Host: loop.Real,
-		Rand: rand.New(rand.NewPCG(1, 2)), Observe: func(Event) {}}, chain)
+	n := extend(newNode(Config{Params: p, Limits: limits.withDefaults(p), Host: loop.Real,
+		Rand: rand.New(rand.NewPCG(1, 2)), Observe: func(Event) {}}, chain))
 	for _, name := range peers {
 		n.addPeer(Peer{Name: name})
 	}

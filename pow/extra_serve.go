@@ -3,7 +3,6 @@ package pow
 import (
 	"6.824/pow/consensus"
 	"6.824/pow/headers"
-	"6.824/pow/ledger"
 )
 
 // The RPC handlers of the service Node. They answer anybody, so the cost of each call is bounded:
@@ -30,7 +29,7 @@ func (n *Node) onAnnounce(from caller, args *AnnounceArgs) {
 		return
 	}
 	if len(args.Header) > 0 {
-		n.onAnnouncedHeader(from, args.Header)
+		n.screenAnnouncedHeader(from, args.Header)
 	}
 	limit := n.cfg.Limits.Wanted
 	if !from.verified {
@@ -53,8 +52,7 @@ func (n *Node) GetHeaders(args *GetHeadersArgs, reply *HeadersReply) {
 	}
 	var found []*headers.Entry
 	served := n.awaitUnsolicited(from.budget, func() {
-		tip := n.chain.Tip()
-		found = headers.After(n.chain.Tree().Locate(args.Locator, tip), tip, n.cfg.Limits.Headers)
+		found = n.findHeaders(args.Locator)
 		if from.peer != nil {
 			n.onPass(from, args.Give)
 		}
@@ -73,18 +71,7 @@ func (n *Node) GetBlocks(args *GetBlocksArgs, reply *BlocksReply) {
 	if len(args.Hashes) > n.cfg.Limits.Blocks {
 		return
 	}
-	reply.Blocks = serve(n, n.identify(args.From, args.Pass), func() (blocks []*ledger.Block) {
-		room := n.cfg.Params.MaxBlockBytes // stop reading from the disk once the reply is full
-		for _, hash := range args.Hashes {
-			if e := n.chain.Tree().Get(hash); e == nil || e.Failed() || room < 0 {
-				continue
-			}
-			if b := n.chain.Block(hash); b != nil {
-				blocks, room = append(blocks, b), room-b.Size()
-			}
-		}
-		return blocks
-	})
+	reply.Blocks = serve(n, n.identify(args.From, args.Pass), n.findBlocks, args.Hashes)
 }
 
 // GetTxs replies with transactions of the mempool.
@@ -93,25 +80,19 @@ func (n *Node) GetTxs(args *GetTxsArgs, reply *TxsReply) {
 	if len(args.IDs) > n.cfg.Limits.Txs {
 		return
 	}
-	reply.Txs = serve(n, n.identify(args.From, args.Pass), func() (txs []*ledger.Tx) {
-		for _, id := range args.IDs {
-			if t := n.pool.Get(id); t != nil {
-				txs = append(txs, t)
-			}
-		}
-		return txs
-	})
+	reply.Txs = serve(n, n.identify(args.From, args.Pass), n.findTxs, args.IDs)
 }
 
 // serve has the loop call find, and encodes as many of the results as fit into the size of one
 // full block. It returns nothing if the caller has used up its budget.
-func serve[T encoder](n *Node, from caller, find func() []T) (encoded [][]byte) {
+func serve[T encoder](n *Node, from caller, find func([]consensus.Hash) []T,
+	hashes []consensus.Hash) (encoded [][]byte) {
 	if !from.budget.TryBeginReply() {
 		return nil
 	}
 	defer from.budget.EndReply()
 	var found []T
-	served := n.awaitUnsolicited(from.budget, func() { found = find() })
+	served := n.awaitUnsolicited(from.budget, func() { found = find(hashes) })
 	if !served {
 		return nil
 	}

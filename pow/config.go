@@ -2,7 +2,10 @@ package pow
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"log/slog"
+	"math"
 	"math/rand/v2"
 	"time"
 
@@ -44,6 +47,22 @@ type Config struct {
 	Logger *slog.Logger
 
 	snapshotEvery int // see [ledger.Config]; only tests set it
+}
+
+func (cfg Config) check() error {
+	if cfg.Params == nil || cfg.Rand == nil || cfg.Name == "" {
+		return errors.New("pow: Config needs Params, Rand and Name")
+	}
+	if cfg.HashRate < 0 {
+		return fmt.Errorf("pow: negative HashRate %v", cfg.HashRate)
+	}
+	if math.IsNaN(cfg.HashRate) || math.IsInf(cfg.HashRate, 0) {
+		return fmt.Errorf("pow: HashRate %v is not finite", cfg.HashRate)
+	}
+	if l := cfg.Limits; min(l.Headers, l.Blocks, l.Txs) < 0 || min(l.RequestTime, l.Poll) < 0 {
+		return fmt.Errorf("pow: negative size of a message or interval in Limits %+v", l)
+	}
+	return nil
 }
 
 // Peer is another node that this one talks to.
