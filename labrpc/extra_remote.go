@@ -1,10 +1,13 @@
 package labrpc
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 
 	"6.824/labgob"
@@ -101,6 +104,19 @@ func (e *ClientEnd) carryAndWait(method string, args, reply any) error {
 	return <-result
 }
 
+// Named returns the service under another name than that of its receiver's type.
+func (svc *Service) Named(name string) *Service { return &Service{name, svc.methods} }
+
+// serviceNames returns the names of the server's services, in order.
+func (s *Server) serviceNames() (names []string) {
+	for _, method := range slices.Sorted(maps.Keys(s.table())) {
+		if name, isService := strings.CutSuffix(method, "."); isService {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // Has reports whether the server has a handler for "Service.Method".
 func (s *Server) Has(method string) bool { return s.table()[method] != nil }
 
@@ -113,7 +129,9 @@ func (s *Server) Has(method string) bool { return s.table()[method] != nil }
 func (s *Server) Handle(method string, request []byte, oneWay bool,
 	allow func(receiver, args any) error) (reply []byte, err error) {
 	meth, err := s.accept(method, oneWay)
-	if err != nil {
+	if errors.Is(err, ErrNoService) {
+		return nil, fmt.Errorf("%w; the server has %q", err, s.serviceNames())
+	} else if err != nil {
 		return nil, err
 	}
 	t := meth.args

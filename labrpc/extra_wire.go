@@ -106,10 +106,13 @@ func (w *wire) decode(b []byte, v any) (err error) {
 	} else {
 		err = w.codec.Decode(b, v)
 	}
-	if err != nil {
-		err = fmt.Errorf("%w: cannot decode a %v into a %T: %w", ErrBadType, w.typ, v, err)
+	switch {
+	case err == nil:
+		return nil
+	case reflect.TypeOf(v) == reflect.PointerTo(w.typ): // the type of another process is not known
+		return fmt.Errorf("%w: cannot decode the message into a %T: %w", ErrBadType, v, err)
 	}
-	return err
+	return fmt.Errorf("%w: cannot decode a %v into a %T: %w", ErrBadType, w.typ, v, err)
 }
 
 // fresh decodes b into a new value and returns a pointer to it, or nil if b is invalid.

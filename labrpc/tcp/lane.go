@@ -68,6 +68,7 @@ func (ln *lane) run(out *outbox) {
 	l := ln.link
 	ctx, disconnect := context.WithCancel(l.ctx)
 	c, err := l.connect(ctx, ln.method)
+	l.logOutage(err)
 	began := time.Now()
 	if err == nil {
 		err = fmt.Errorf("the connection has ended: %w", c.exchange(ctx, out, ln.receive))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -26,6 +27,8 @@ type link struct {
 	addr   func() string
 	ctx    context.Context
 	hangup context.CancelFunc
+
+	down atomic.Bool // the last attempt of a lane to connect has failed
 
 	mu    sync.Mutex
 	lanes map[string]*lane // by method
@@ -76,6 +79,20 @@ func (l *link) laneOf(method string) (*lane, error) {
 		l.lanes[method] = ln
 	}
 	return ln, nil
+}
+
+// logOutage logs the result of an attempt to connect, if it begins or ends an outage.
+func (l *link) logOutage(err error) {
+	config, down := &l.node.config, err != nil
+	if !config.LogOutages || l.ctx.Err() != nil {
+		return
+	}
+	switch changed := l.down.CompareAndSwap(!down, down); {
+	case changed && down:
+		config.Logger.Warn("tcp: can't reach a peer", "peer", l.name, "addr", l.addr(), "err", err)
+	case changed:
+		config.Logger.Info("tcp: reached a peer", "peer", l.name, "addr", l.addr())
+	}
 }
 
 // connect returns a connection for the calls of a method, which lasts until ctx ends.

@@ -23,7 +23,8 @@ var (
 	//   - labrpc.ErrBadType: the network can't carry the reply, which may be too large. The client
 	//     returns that once the other servers have confirmed that the failure is at their leader,
 	//     which it takes to be among its servers. While a server is silent, they may be unable to.
-	//     The client then goes on slowly, until the context ends.
+	//     The client then goes on slowly, until the context ends. It does not wait if the calls to
+	//     most servers fail in this way, and the rest are down.
 	//   - labrpc.ErrBadType, at once, if the result would lose a field: see service.ErrBadResult.
 	//   - [ErrUnreadable] or [ErrWrongCluster].
 	ErrMaybe = errs.ErrMaybe
@@ -55,8 +56,9 @@ var (
 	ErrUnreadable = errors.New("unreadable disk")
 
 	// ErrWrongCluster means that the servers are not those that the client has used so far, or not
-	// the group that a configuration names. The addresses are wrong, or the cluster was created
-	// anew. A request fails with it in the same cases as with [ErrUnreadable].
+	// the group that a configuration names, or have no service of the client's name. The addresses
+	// or the name are wrong, or the cluster was created anew. A request fails with it in the same
+	// cases as with [ErrUnreadable], and also if most servers lack the name and the rest are down.
 	ErrWrongCluster = service.ErrWrongCluster
 )
 

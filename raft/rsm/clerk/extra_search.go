@@ -1,14 +1,12 @@
 package clerk
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"6.824/labrpc"
-	"6.824/raft/rsm"
 	"6.824/raft/rsm/service"
 )
 
@@ -34,7 +32,7 @@ func (ls *leaderSearch) noteFailure(c *call) error {
 		ls.busy = false
 		ls.servers.avoid(c.server, c.took)
 	}
-	ls.unusable.failed(c.server, c.err)
+	ls.unusable.note(c)
 	return nil
 }
 
@@ -42,7 +40,7 @@ func (ls *leaderSearch) noteFailure(c *call) error {
 // server, as it does after most answers from a busy server, or one from another cluster.
 func (ls *leaderSearch) handleBusyOrForeign(c *call) (handled bool) {
 	ls.refusedIn = c.took
-	ls.unusable.answered(c.server, c.answer)
+	ls.unusable.note(c)
 	if c.answer.Refusal == service.WrongCluster { // ignore the leader and the voters that it names
 		ls.skip(c.server)
 		return true
@@ -105,18 +103,6 @@ func (ls *leaderSearch) pause() time.Duration {
 		pause += maxLeaderless // the leader may be encoding a huge reply in vain for each call
 	}
 	return pause
-}
-
-// explain adds the servers' reasons to the error of a context that has ended.
-func (ls *leaderSearch) explain(err error) error {
-	gaveUp := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
-	switch {
-	case gaveUp && ls.busy:
-		return fmt.Errorf("%w; %w", err, rsm.ErrBusy)
-	case gaveUp && len(ls.unusable.reasons) > 0:
-		return fmt.Errorf("%w; %w", err, ls.unusable.reason())
-	}
-	return err
 }
 
 // learn dials the voters that the client does not know yet. Later requests use them. The client

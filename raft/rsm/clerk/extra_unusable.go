@@ -40,17 +40,31 @@ func (u *untilRepaired) Value(key any) any {
 func waitsForOperator(ctx context.Context) bool { return ctx.Value(waitKey{}) != nil }
 
 // unusableServers collects the proof that one request can get no answer until an operator steps
-// in. A server is unusable if it can't open its disk, belongs to another cluster, or can't
-// exchange this request and its reply with the client: labrpc.ErrBadType. The last kind of server
-// may be the leader, but can't say so. Only its followers can.
+// in. A server is unusable if it can't open its disk, belongs to another cluster or service, or
+// can't exchange this request and its reply with the client: labrpc.ErrBadType. The last kind of
+// server may be the leader, but can't say so. Only its followers can.
 type unusableServers struct {
 	reasons map[int]error // by index
+	latest  map[int]*call // by index: the last call that is done, for usable servers too
 
 	// These usable servers, by index, have named the same leader since the last server became
 	// unusable. An earlier answer proves nothing: its server may have been elected meanwhile.
 	followers   map[int]bool
 	leader      int       // its number
 	first, last time.Time // when they named it
+}
+
+// note records a call that has brought no result.
+func (u *unusableServers) note(c *call) {
+	if u.latest == nil {
+		u.latest = map[int]*call{}
+	}
+	u.latest[c.server] = c
+	if c.err != nil {
+		u.failed(c.server, c.err)
+	} else {
+		u.answered(c.server, c.answer)
+	}
 }
 
 // answered records what a server's answer says about it.
@@ -76,8 +90,11 @@ func (u *unusableServers) answered(server int, a *service.Answer) {
 // failed records a call to a server that has ended without a reply.
 func (u *unusableServers) failed(server int, err error) {
 	delete(u.followers, server)
-	if errors.Is(err, labrpc.ErrBadType) { // the reply is too large, or the builds differ
+	switch {
+	case errors.Is(err, labrpc.ErrBadType): // the reply is too large, or the builds differ
 		u.add(server, err)
+	case errors.Is(err, labrpc.ErrNoService):
+		u.add(server, fmt.Errorf("%w: %w", ErrWrongCluster, err))
 	}
 }
 
@@ -107,9 +124,26 @@ func (u *unusableServers) reason() error {
 	return u.reasons[slices.Min(slices.Collect(maps.Keys(u.reasons)))]
 }
 
-// proof returns an error if the first n servers are all unusable, or if their leader is.
+// mostlyMismatched reports whether none of the first n servers has answered its last call, and
+// most of them because they have no service of that name, or other types.
+func (u *unusableServers) mostlyMismatched(n int) bool {
+	mismatched := 0
+	for server := range n {
+		c := u.latest[server]
+		if c == nil || c.err == nil {
+			return false
+		}
+		if errors.Is(c.err, labrpc.ErrNoService) || errors.Is(c.err, labrpc.ErrBadType) {
+			mismatched++
+		}
+	}
+	return mismatched > n/2
+}
+
+// proof returns an error if the first n servers are all unusable or mostly mismatched, or if their
+// leader is unusable.
 func (u *unusableServers) proof(s *Servers, n int) error {
-	if len(u.reasons) == n {
+	if len(u.reasons) == n || u.mostlyMismatched(n) {
 		return u.reason()
 	}
 	if len(u.followers) == 0 {
