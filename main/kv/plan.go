@@ -14,9 +14,9 @@ import (
 	"strconv"
 	"strings"
 
+	"6.824/labgob/wal/datadir"
 	"6.824/labrpc/labtest/freeport"
 	"6.824/main/internal/children"
-	"6.824/main/internal/datadir"
 	"6.824/main/internal/kvproto"
 	"6.824/main/kv/internal/cluster"
 	"6.824/main/kv/internal/folder"

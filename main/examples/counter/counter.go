@@ -1,12 +1,11 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
+	"time"
 
-	"6.824/labrpc"
-	"6.824/raft/rsm"
-	"6.824/raft/rsm/clerk"
-	"6.824/raft/rsm/service"
+	"6.824/raft/replicated"
 )
 
 // total is the state machine. Its operation is a number to add, and its result the new total.
@@ -23,15 +22,23 @@ func (t *total) Capture() func() ([]byte, error) {
 	return func() ([]byte, error) { return json.Marshal(now) }
 }
 
-// Counter is one replica. The embedded service has its RPC handlers.
-type Counter struct{ *service.Server[int, int] }
-
-func newCounter(c rsm.Config) *Counter {
-	c.MaxRaftState = 4096 // bytes of log between two snapshots
-	return &Counter{service.Start(&total{}, c)}
+var counter = replicated.Service[int, int]{ // the types of operations and results
+	Name:  "counter",
+	Addrs: []string{"127.0.0.1:7000", "127.0.0.1:7001", "127.0.0.1:7002"},
 }
 
-// newClient returns a client that finds the leader, retries, and adds each number exactly once.
-func newClient(servers []*labrpc.ClientEnd) *clerk.Client[int, int] {
-	return clerk.NewClient[int, int]("Counter", servers)
+// serve runs server 0, 1 or 2 on its own folder, until ctx ends or the server fails.
+func serve(ctx context.Context, me int, dir string) error {
+	return counter.Serve(ctx, &total{}, me, dir)
+}
+
+func add(ctx context.Context, n int) (sum int, err error) {
+	client, err := counter.Dial()
+	if err != nil {
+		return 0, err
+	}
+	defer client.Close()
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second) // it retries until then
+	defer cancel()
+	return client.Write(ctx, n) // calls Apply; client.Read calls Read
 }

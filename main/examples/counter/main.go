@@ -19,61 +19,24 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"time"
-
-	"6.824/labrpc"
-	"6.824/labrpc/tcp"
-	"6.824/raft"
-	"6.824/raft/raftfiles"
-	"6.824/raft/rsm"
 )
 
 func main() {
 	me := flag.Int("serve", -1, "run the server with this `number`, from 0, instead of a client")
-	add := flag.Int("add", 0, "add this `number` before printing the total")
+	n := flag.Int("add", 0, "add this `number` before printing the total")
 	dir := flag.String("dir", "counter-data", "the `folder` in which servers keep their files")
-	list := flag.String("servers", "127.0.0.1:7000,127.0.0.1:7001,127.0.0.1:7002", "`addresses`")
+	addrs := flag.String("servers", strings.Join(counter.Addrs, ","), "`addresses`")
 	flag.Parse()
-	addrs := strings.Split(*list, ",")
-	if *me < -1 || *me >= len(addrs) || flag.NArg() > 0 {
-		log.Fatalf("usage: counter -serve 0..%d, or counter [-add N]", len(addrs)-1)
-	} else if *me >= 0 {
-		log.Fatal(serve(*me, *dir, addrs))
+	if *me < -1 || flag.NArg() > 0 {
+		log.Fatal("usage: counter -serve NUMBER, or counter [-add N]")
 	}
-	client := newClient(dial(must(tcp.New(tcp.Config{Cluster: "counter"})), addrs))
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-	defer cancel()
-	if *add == 0 {
-		fmt.Println(must(client.Read(ctx, 0)))
-	} else {
-		fmt.Println(must(client.Write(ctx, *add)))
+	counter.Addrs = strings.Split(*addrs, ",")
+	if *me >= 0 {
+		log.Fatal(serve(context.Background(), *me, filepath.Join(*dir, strconv.Itoa(*me))))
 	}
-}
-
-// serve runs a server until the process ends.
-func serve(me int, dir string, addrs []string) error {
-	node := must(tcp.New(tcp.Config{Cluster: "counter", Name: strconv.Itoa(me)}))
-	disk := must(raftfiles.Open(filepath.Join(dir, strconv.Itoa(me))))
-	c := newCounter(rsm.Config{Servers: dial(node, addrs), Me: me,
-		Persister: raft.NewPersister(disk)})
-	peers, clients := labrpc.MakeServer(), labrpc.MakeServer()
-	peers.AddService(labrpc.MakeService(c.Raft()))
-	clients.AddService(labrpc.MakeService(c))
-	go func() { <-c.Raft().Done(); log.Fatal(c.Raft().Err()) }() // its disk has failed, say
-	listener := must(tcp.Security{}.Listen(addrs[me]))
-	return node.Serve(listener, tcp.Services{Peers: peers, Clients: clients})
-}
-
-func dial(node *tcp.Node, addrs []string) (ends []*labrpc.ClientEnd) {
-	for i, addr := range addrs {
-		ends = append(ends, node.Dial(strconv.Itoa(i), addr))
-	}
-	return ends
-}
-
-func must[T any](v T, err error) T {
+	sum, err := add(context.Background(), *n)
 	if err != nil {
 		log.Fatal(err)
 	}
-	return v
+	fmt.Println(sum)
 }

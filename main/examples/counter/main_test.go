@@ -1,6 +1,7 @@
 package main
 
 import (
+	"archive/zip"
 	"context"
 	"os"
 	"os/exec"
@@ -27,49 +28,79 @@ func TestMain(m *testing.M) {
 	main()
 }
 
-func TestSurvivesKill9(t *testing.T) {
+// processes runs the command, with three servers.
+type processes struct {
+	*testing.T
+	dir     string
+	servers string // the flag
+	group   children.Group
+}
+
+func newProcesses(t *testing.T) *processes {
 	t.Setenv(asCounter, "1")
-	dir := t.TempDir()
 	var addrs []string
 	for range 3 {
 		addr, err := freeport.Addr()
 		require.NoError(t, err)
 		addrs = append(addrs, addr)
 	}
-	cluster := "-servers=" + strings.Join(addrs, ",")
-	var group children.Group
-	defer group.Stop()
-	start := func(me int) *children.Child {
-		n := strconv.Itoa(me)
-		server, err := group.Start(children.Spec{Name: "server " + n,
-			Log: filepath.Join(dir, n+".log"), Args: []string{cluster, "-dir", dir, "-serve", n}})
-		require.NoError(t, err)
-		return server
-	}
-	kill := func(servers ...*children.Child) {
-		for _, server := range servers {
-			require.NoError(t, server.Err())
-			require.NoError(t, server.Signal(os.Kill))
-			<-server.Done()
-		}
-	}
-	self, err := os.Executable()
-	require.NoError(t, err)
-	expect := func(total string, args ...string) {
-		t.Helper()
-		out, err := exec.Command(self, append(args, cluster)...).CombinedOutput()
-		require.NoError(t, err, "%s", out)
-		require.Equal(t, total+"\n", string(out))
-	}
+	p := &processes{T: t, dir: t.TempDir(), servers: "-servers=" + strings.Join(addrs, ",")}
+	t.Cleanup(p.group.Stop)
+	return p
+}
 
-	s0, s1, s2 := start(0), start(1), start(2)
-	expect("5", "-add=5")
-	kill(s0)
-	expect("7", "-add=2")
-	kill(s1, s2)
-	start(0) // which has missed the second add
-	start(1)
-	expect("7")
+func (p *processes) start(me int) *children.Child {
+	n := strconv.Itoa(me)
+	server, err := p.group.Start(children.Spec{Name: "server " + n,
+		Args: []string{p.servers, "-dir", p.dir, "-serve", n},
+		Log:  filepath.Join(p.dir, n+".log")})
+	require.NoError(p, err)
+	return server
+}
+
+func (p *processes) kill(servers ...*children.Child) {
+	for _, server := range servers {
+		require.NoError(p, server.Err())
+		require.NoError(p, server.Signal(os.Kill))
+		<-server.Done()
+	}
+}
+
+// expect runs a client, and checks the total that it prints.
+func (p *processes) expect(total string, args ...string) {
+	p.Helper()
+	self, err := os.Executable()
+	require.NoError(p, err)
+	out, err := exec.Command(self, append(args, p.servers)...).CombinedOutput()
+	require.NoError(p, err, "%s", out)
+	require.Equal(p, total+"\n", string(out))
+}
+
+func TestSurvivesKill9(t *testing.T) {
+	p := newProcesses(t)
+	s0, s1, s2 := p.start(0), p.start(1), p.start(2)
+	p.expect("5", "-add=5")
+	p.kill(s0)
+	p.expect("7", "-add=2")
+	p.kill(s1, s2)
+	p.start(0) // which has missed the second add
+	p.start(1)
+	p.expect("7")
+}
+
+// The counter of release 9 has added 7 sixty times, taken snapshots, and ended with kill -9.
+func TestFoldersOfRelease9Open(t *testing.T) {
+	p := newProcesses(t)
+	stored, err := zip.OpenReader("testdata/release9.zip")
+	require.NoError(t, err)
+	defer stored.Close()
+	require.NoError(t, os.CopyFS(p.dir, stored))
+	s0, s1 := p.start(0), p.start(1)
+	p.expect("421", "-add=1")
+	p.kill(s0, s1)
+	p.start(1)
+	p.start(2)
+	p.expect("421")
 }
 
 func TestGuideQuotesThisExample(t *testing.T) {

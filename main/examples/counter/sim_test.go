@@ -17,7 +17,9 @@ import (
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm"
+	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/rsmtest"
+	"6.824/raft/rsm/service"
 )
 
 var suite = labtest.Suite{Name: "counter", Scenarios: []labtest.Scenario{
@@ -26,16 +28,19 @@ var suite = labtest.Suite{Name: "counter", Scenarios: []labtest.Scenario{
 
 func TestFaults(t *testing.T) { suite.Test(t) }
 
-// add is the input of an operation. Adding 0 is a read.
-type add int
+// Counter is one replica. The embedded server has its RPC handlers.
+type Counter struct{ *service.Server[int, int] }
 
-func (n add) ReadOnly() bool { return n == 0 }
+// addend is the input of an operation. Adding 0 is a read.
+type addend int
+
+func (n addend) ReadOnly() bool { return n == 0 }
 
 // model is the counter on one machine that never fails.
 var model = porcupine.Model{
 	Init: func() any { return 0 },
 	Step: func(state, input, output any) (bool, any) {
-		sum := state.(int) + int(input.(add))
+		sum := state.(int) + int(input.(addend))
 		return output == sum || output == linear.Unknown{}, sum
 	},
 }
@@ -44,7 +49,7 @@ var model = porcupine.Model{
 func randomClient(w *sim.World, servers *rsmtest.Replicas, history *sim.History,
 	number int) sim.Client {
 	name := linear.ClientName(number)
-	client := newClient(servers.Dialer(name).Ends)
+	client := clerk.NewClient[int, int]("Counter", servers.Dialer(name).Ends)
 	random := w.Rand(name)
 	request := func(*sim.Actor) {
 		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
@@ -55,7 +60,7 @@ func randomClient(w *sim.World, servers *rsmtest.Replicas, history *sim.History,
 			call = client.Read
 		}
 
-		done := history.Invoke(number, add(n))
+		done := history.Invoke(number, addend(n))
 		sum, err := call(ctx, n)
 		if err != nil {
 			done(linear.Unknown{}) // It may have been executed, or may still be.
@@ -71,9 +76,10 @@ func faults(w *sim.World) {
 	const span = 5 * time.Second
 	servers := rsmtest.NewReplicas(w, "counter", 3, func(p rsmtest.Peer) rsmtest.Server {
 		config := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister}
+		config.MaxRaftState = 4096 // bytes of log between two snapshots
 		p.Simulated(&config)
 		p.CheckCapture(&config)
-		c := newCounter(config)
+		c := &Counter{service.Start(&total{}, config)}
 		p.Serve(c, c.Raft())
 		return c
 	})

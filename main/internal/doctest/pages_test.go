@@ -145,11 +145,11 @@ func TestReadmeQuotesTheCounter(t *testing.T) {
 	require.NoError(t, err)
 	source, err := fs.ReadFile(repository, "main/examples/counter/counter.go")
 	require.NoError(t, err)
-	block := regexp.MustCompile("(?s)```go\n(.*?)\n```").FindSubmatch(readme)
-	require.NotNil(t, block)
-	// Nothing but comments may be left out, so that the quote compiles.
-	code := regexp.MustCompile(`(?m)^//.*\n`).ReplaceAllString(string(source), "")
-	require.Contains(t, code, ")\n\n"+string(block[1]))
+	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllSubmatch(readme, 2)
+	require.Len(t, blocks, 2)
+	// Nothing but the imports and a comment may be left out, so that the quotes compile.
+	_, code, _ := strings.Cut(string(source), "\ntype ")
+	require.Equal(t, "type "+code, string(blocks[0][1])+"\n"+string(blocks[1][1]))
 }
 
 func TestReadmeQuotesTheCountersTest(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"path/filepath"
 
 	"6.824/labgob/format"
+	"6.824/labgob/wal/datadir"
 	"6.824/labgob/wal/files"
-	"6.824/main/internal/datadir"
 	"6.824/main/internal/strictjson"
 )
 

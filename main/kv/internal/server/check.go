@@ -9,9 +9,9 @@ import (
 	"net"
 	"regexp"
 	"slices"
-	"strconv"
 
 	"6.824/main/internal/kvproto"
+	"6.824/raft/replicated/host"
 )
 
 var clusterName = regexp.MustCompile(`^[\w.-]{1,64}$`)
@@ -49,7 +49,7 @@ func (r *record) Check() error {
 		if _, known := r.Entries[name]; !known {
 			return fmt.Errorf(`"entries" lacks %.40q, one of the "peers"`, name)
 		}
-		if err := checkDialable(name, r.Peers[name]); err != nil {
+		if err := host.CheckAddr(name, r.Peers[name]); err != nil {
 			return fmt.Errorf(`"peers": %w`, err)
 		}
 	}
@@ -72,18 +72,9 @@ func checkEntry(text string, e kvproto.Entry, sharded bool) error {
 		return fmt.Errorf("%s can't have version %d", name, e.Version)
 	}
 	for _, addr := range []string{e.Addr, cmp.Or(e.Etcd, e.Addr), cmp.Or(e.HTTP, e.Addr)} {
-		if err := checkDialable(text, addr); err != nil {
+		if err := host.CheckAddr(text, addr); err != nil {
 			return err
 		}
-	}
-	return nil
-}
-
-func checkDialable(name, addr string) error {
-	host, port, _ := net.SplitHostPort(addr)
-	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 || host == "" ||
-		net.ParseIP(host).IsUnspecified() {
-		return fmt.Errorf("%s=%.99q is no HOST:PORT that others can dial", name, addr)
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"6.824/labrpc/tcp"
 	"6.824/main/internal/kvproto"
 	"6.824/raft/consensus"
+	"6.824/raft/replicated/host"
 )
 
 // Config has the flags of kv serve. Where one is zero, the server's folder or the default counts.
@@ -37,7 +38,8 @@ type Tuning struct {
 }
 
 // DefaultTuning is that of a new server without flags.
-var DefaultTuning = Tuning{consensus.DefaultElectionTimeout, consensus.DefaultHeartbeat, 16 << 20}
+var DefaultTuning = Tuning{consensus.DefaultElectionTimeout, consensus.DefaultHeartbeat,
+	host.MaxLog}
 
 func (t Tuning) or(other Tuning) Tuning {
 	return Tuning{cmp.Or(t.ElectionTimeout, other.ElectionTimeout),
@@ -56,19 +58,13 @@ func (c Config) check() error {
 	if c.ElectionTimeout < 0 || c.Heartbeat < 0 || c.MaxLog < 0 {
 		return errors.New("-election-timeout, -heartbeat and -max-log must be positive")
 	}
-	owners := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(c.Peers)) {
-		addr := c.Peers[name]
 		if _, err := kvproto.ParseName(name); err != nil {
 			return fmt.Errorf("-peers: %w", err)
 		}
-		if err := checkDialable(name, addr); err != nil {
-			return fmt.Errorf("-peers: %w", err)
-		}
-		if owners[addr] != "" {
-			return fmt.Errorf("-peers: %s and %s have one address, %s", owners[addr], name, addr)
-		}
-		owners[addr] = name
+	}
+	if err := host.CheckAddrs(c.Peers); err != nil {
+		return fmt.Errorf("-peers: %w", err)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"6.824/labrpc"
 	"6.824/main/internal/kvproto"
 	"6.824/raft"
+	"6.824/raft/replicated/host"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
 	"6.824/shardctrler"
@@ -29,13 +30,10 @@ func (s *Server) startReplica(founders int, tuning Tuning) (replica, store.Servi
 		peers[id] = dial(id)
 	}
 	configure := func(c *rsm.Config) {
-		c.Logger, c.LogRatio = s.logger, 0.5
 		c.Raft = raft.Config{Cluster: s.settings.String(), Join: founders == 0, Dial: dial,
 			ElectionTimeout: tuning.ElectionTimeout, Heartbeat: tuning.Heartbeat,
-			ForwardReads: s.name.Group == kvproto.Unsharded,
-			ObserveRole: func(term int, leads bool) {
-				s.logger.Info("role", "term", term, "leads", leads)
-			}}
+			ForwardReads: s.name.Group == kvproto.Unsharded}
+		host.Configure(c, s.logger)
 	}
 	shards := func() store.Service { return s.book.Shards(s.settings, s.storeID()) }
 	switch s.name.Group {

@@ -22,10 +22,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"6.824/labgob/wal"
+	"6.824/labgob/wal/datadir"
 	"6.824/labgob/wal/files"
 	"6.824/labrpc/labtest/freeport"
 	"6.824/labrpc/tcp"
-	"6.824/main/internal/datadir"
 	"6.824/main/internal/secure"
 	"6.824/main/pow/internal/links"
 	"6.824/main/pow/internal/rpc"

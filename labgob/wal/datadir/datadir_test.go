@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/main/internal/datadir"
+	"6.824/labgob/wal/datadir"
 )
 
 func TestForeignFolderIsRefusedUnderAnySpelling(t *testing.T) {

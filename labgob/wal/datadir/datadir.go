@@ -1,4 +1,4 @@
-// Package datadir keeps the commands of kv and pow out of folders that are not theirs.
+// Package datadir keeps servers out of folders that are not theirs. It is not a stable API.
 package datadir
 
 import (
