@@ -33,12 +33,41 @@ type batch struct {
 	err     error
 }
 
-// batchTimeout bounds the wait for a leader that may be paused, and replaced by now.
-const batchTimeout = time.Second
+// localTimeout bounds the wait for a leader that may be paused, and replaced by now.
+const localTimeout = time.Second
 
-// Read implements store.Service. A read never joins a batch that has begun, whose index may be
-// older than a write that its client has seen.
+// Read implements store.Service.
 func (l *local) Read(ctx context.Context, o store.Op) (store.Result, error) {
+	read := l.readAlone
+	if o.Kind == store.Get {
+		read = l.readInBatch
+	}
+	if result, err := read(ctx, o); err == nil {
+		return result, nil
+	}
+	args := &service.ReadArgs[store.Op]{Op: o}
+	r, _, err := clerk.Ask[reply](ctx, l.servers, clerk.Request{Method: "KVServer.Read",
+		Args: args, To: &args.To})
+	if err != nil {
+		return store.Result{}, err
+	}
+	return r.Result, nil
+}
+
+// readAlone is for a read that may be slow, so that an overloaded replica knows its deadline.
+func (l *local) readAlone(ctx context.Context, o store.Op) (store.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, localTimeout)
+	defer cancel()
+	results, err := l.kv.ReadAll(ctx, []store.Op{o})
+	if err != nil {
+		return store.Result{}, err
+	}
+	return results[0], nil
+}
+
+// readInBatch never joins a batch that has begun, whose index may be older than a write that its
+// client has seen.
+func (l *local) readInBatch(ctx context.Context, o store.Op) (store.Result, error) {
 	l.mu.Lock()
 	if l.next == nil {
 		l.next = &batch{done: make(chan struct{})}
@@ -59,20 +88,15 @@ func (l *local) Read(ctx context.Context, o store.Op) (store.Result, error) {
 	case <-ctx.Done():
 		return store.Result{}, ctx.Err()
 	}
-	if b.err == nil {
-		return b.results[i], nil
+	if b.err != nil {
+		return store.Result{}, b.err
 	}
-	r, _, err := clerk.Ask[reply](ctx, l.servers, clerk.Request{Method: "KVServer.Read",
-		Args: &service.ReadArgs[store.Op]{Op: o}})
-	if err != nil {
-		return store.Result{}, err
-	}
-	return r.Result, nil
+	return b.results[i], nil
 }
 
 // execute executes a batch, and returns the next one, which the caller must execute, or nil.
 func (l *local) execute(ctx context.Context, b *batch) (next *batch) {
-	ctx, cancel := context.WithTimeout(ctx, batchTimeout)
+	ctx, cancel := context.WithTimeout(ctx, localTimeout)
 	defer cancel()
 	b.results, b.err = l.kv.ReadAll(ctx, b.ops)
 	close(b.done)
