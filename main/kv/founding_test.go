@@ -22,6 +22,7 @@ func TestServersWithoutTheirFoldersFoundNoSecondStore(t *testing.T) {
 	}
 	s0, s1 := u.serve(flagsOf("s0")), u.serve(flagsOf("s1"))
 	u.ready(s0, "waiting_for=[s2]")
+	require.Contains(t, u.ok("status"), "so it waits for s2.")
 	s2 := u.serve(flagsOf("s2"))
 	u.ok("put key kept")
 	for _, name := range []string{"s0", "s1", "s2"} {
@@ -46,4 +47,5 @@ func TestServersWithoutTheirFoldersFoundNoSecondStore(t *testing.T) {
 	u.serve(flagsOf("s0"))
 	u.serve(flagsOf("s2"))
 	require.Equal(t, "kept\n", u.ok("get key"))
+	require.NotContains(t, u.ok("status"), "first start")
 }

@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
+	"6.824/main/internal/kvproto"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
 	"6.824/main/kv/internal/cluster"
@@ -47,8 +49,30 @@ func status(ctx context.Context, args []string) error {
 				fmt.Printf("%s: %s\n", s.Name, printable(s.Error))
 			}
 		}
+		if names := awaited(servers); len(names) > 0 && !c.Student {
+			fmt.Printf("A first start needs all first servers, so it waits for %s.\n",
+				strings.Join(names, ", "))
+		}
 		return nil
 	})
+}
+
+// awaited returns the unreachable servers of those groups whose other servers are founders that
+// have seen no election.
+func awaited(servers []cluster.Status) (names []string) {
+	answers, hasRun := map[int]bool{}, map[int]bool{} // by group
+	for _, s := range servers {
+		if s.Error == "" {
+			answers[s.Group] = true
+			hasRun[s.Group] = hasRun[s.Group] || s.Term != 0 || s.Role == kvproto.Joining
+		}
+	}
+	for _, s := range servers {
+		if s.Error != "" && answers[s.Group] && !hasRun[s.Group] {
+			names = append(names, s.Name)
+		}
+	}
+	return names
 }
 
 func role(s cluster.Status) table.Cell {
