@@ -15,7 +15,7 @@ import (
 func TestMapWithoutStreaming(t *testing.T) {
 	testSnapshots(t, func(p kvtest.Peer, c rsm.Config) *kvraft.KVServer {
 		return &kvraft.KVServer{
-			Server: service.Start(&store.Map{}, c, p.Simulated, p.CheckCapture)}
+			Server: service.Start(&store.Map{}, c, p.Simulated)}
 	})
 }
 

@@ -298,17 +298,24 @@ func removedServers(w *sim.World) {
 	s.expect(c, "abc")
 }
 
+// A laggard is a host that holds up its service once, whenever lags is set.
+type laggard struct {
+	rsm.Host
+	lags *atomic.Bool
+}
+
+func (l laggard) GateOf(name string) {
+	if l.lags.Swap(false) {
+		time.Sleep(5 * time.Second)
+	}
+	l.Host.GateOf(name)
+}
+
 // The follower's machine lags behind, so that a read waits there when the follower is removed.
 func removedReader(w *sim.World) {
 	var lagging [3]atomic.Bool
 	s := newSite(w, "kv", 3, 3, func(c *rsm.Config) {
-		gate, lags := c.Gate, &lagging[c.Me]
-		c.Raft.ForwardReads, c.Gate = true, func() {
-			if lags.Swap(false) {
-				time.Sleep(5 * time.Second)
-			}
-			gate()
-		}
+		c.Raft.ForwardReads, c.Host = true, laggard{c.Host, &lagging[c.Me]}
 	})
 	leader := s.Leader(time.Minute)
 	follower := (leader + 1) % 3

@@ -13,7 +13,7 @@ import (
 var suite = kvtest.Suite(kvtest.Implementation{
 	Server: func(p kvtest.Peer) kvtest.Server {
 		kv := kvraft.StartKVServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.Simulated,
-			p.CheckCapture, p.DrawLimits(withDefaultLimits...))
+			p.DrawLimits(withDefaultLimits...))
 		p.Serve(kv, kv.Raft())
 		return kv
 	},

@@ -19,7 +19,7 @@ func reference(change func(*rsm.Config)) ctrltest.Implementation[shardctrler.Con
 	return ctrltest.Implementation[shardctrler.Config]{
 		Server: func(p ctrltest.Peer) ctrltest.Server {
 			sc := shardctrler.StartServer(p.Ends, p.Me, p.Persister, p.Simulated,
-				p.CheckCapture, p.DrawLimits(), change)
+				p.DrawLimits(), change)
 			p.Serve(sc, sc.Raft())
 			return sc
 		},

@@ -116,7 +116,7 @@ func (s *swarm) boot(p rsmtest.Peer) rsmtest.Server {
 		c.Raft.SnapshotRate = oneOf(r, 0, 20_000)
 		c.Raft.DiskTimeout = oneOf(r, 0, 300*time.Millisecond)
 	}
-	server := sc.StartServer(p.Ends, p.Me, p.Persister, p.Simulated, p.CheckCapture, settings,
+	server := sc.StartServer(p.Ends, p.Me, p.Persister, p.Simulated, settings,
 		p.DrawLimits())
 	p.Serve(server, server.Raft())
 	return server

@@ -16,15 +16,15 @@
 //   - Snapshots whenever raft's state exceeds a limit. The machine only captures its state; it is
 //     encoded in the background. See also Config.LogRatio and [Streamer].
 //   - Back-pressure: [ErrBusy] when too many operations, or too many bytes, are in flight, or when
-//     an operation at an overloaded server would miss its deadline.
+//     a read or a write at an overloaded server would miss its deadline.
 //   - Versions on all logged operations and snapshots: see [Versioned].
 //
 // # Files
 //
 // A write enters the log in submit.go, waits in waiters.go, and is executed in apply.go, where
 // session.go filters out retries. open.go opens sessions. read.go and snapshot.go are the rest of
-// the lab, and command.go has the log's entries. The files extra_*.go read old data, notice lost
-// fields, refuse operations under overload, check a machine in tests, and wrap a B-tree.
+// the lab, and command.go has the log's entries. The files extra_*.go set limits, encode a
+// snapshot's envelope, read old data, notice lost fields, and refuse operations under overload.
 //
 // # Sessions
 //

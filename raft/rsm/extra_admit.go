@@ -2,58 +2,22 @@ package rsm
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"time"
 
 	"6.824/raft/internal/sizelimit"
-	"6.824/raft/rsm/internal/deadline"
+	"6.824/raft/rsm/internal/admit"
 )
 
-// This file decides which calls a server accepts, and which get ErrBusy.
+// This file connects a server with its admission control. Package admit has the rule of overload.
 
-// registerLater handles a request that would be answered too late. It pauses and calls register
-// again, while the caller's deadline leaves time: see extra_overload.go.
-func (s *Server[Op, Result]) registerLater(ctx context.Context, r Request, size int) (
-	w *waiter[Result], retry bool, err error,
-) {
-	const callSize = 4 << 10 // approximate memory of a goroutine
-	fits := s.countPausing(r, 1, callSize+size) <= s.config.MaxInFlightBytes
-	defer s.countPausing(r, -1, callSize+size)
-	if !fits {
-		return nil, false, ErrBusy
+// admitWrite returns nil if a command of size bytes may enter the log. Under overload it first
+// waits for room, but not beyond the answer to w.
+func (s *Server[Op, Result]) admitWrite(ctx context.Context, w *waiter[Result], size int) error {
+	if err := s.checkSize(size); err != nil {
+		return err
 	}
-	due, _ := deadline.Of(ctx)
-	patience := time.Until(due)
-	for pause := range s.pauses(due) {
-		select {
-		case <-time.After(pause):
-		case <-s.rf.Done():
-		case <-ctx.Done():
-			return nil, false, ctx.Err()
-		}
-		if w, retry, err = s.register(ctx, r, size); err != errLate {
-			return w, retry, err
-		}
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.waiters.refused(patience)
-	return nil, false, ErrBusy
-}
-
-// countPausing adds n calls of size bytes to those that pause in registerLater, and returns the
-// bytes of all of them. n is negative for calls that go on.
-func (s *Server[Op, Result]) countPausing(r Request, n, size int) (bytes int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	ws := &s.waiters
-	ws.pausing[r] += n
-	if ws.pausing[r] == 0 {
-		delete(ws.pausing, r)
-	}
-	ws.pausingBytes += n * size
-	return ws.pausingBytes
+	s.noteInherited()
+	return s.admission.Admit(ctx, &w.ticket, admit.Write, size, w.done)
 }
 
 // checkSize returns an error if a command, whose encoding has size bytes, is too large for the log.
@@ -73,41 +37,30 @@ func (s *Server[Op, Result]) checkSize(size int) error {
 	return tooLarge
 }
 
-// checkQueue returns an error if the waiters leave no room for w, or no time. s.mu is held.
-func (s *Server[Op, Result]) checkQueue(w *waiter[Result]) error {
-	switch {
-	case s.waiters.bytes > 0 && s.waiters.bytes+w.size > s.config.MaxInFlightBytes:
-		return ErrBusy
-	case s.tooSlowFor(w):
-		return errLate
-	}
-	return nil
+// noteApplied learns from an applied entry what later refusals depend on.
+func (s *Server[Op, Result]) noteApplied(r Request, out outcome[Result]) {
+	s.admission.Worked(admit.Write, time.Since(s.busySince))
+	s.recordAttempt(r, out)
 }
 
-// checkCalls returns an error if the server can't accept another call. s.mu is held.
-func (s *Server[Op, Result]) checkCalls() error {
-	switch {
-	case s.err != nil:
+// admitRead returns nil if a read may begin. Under overload it first waits for room.
+func (s *Server[Op, Result]) admitRead(ctx context.Context, r *reader) error {
+	err := s.admission.Admit(ctx, &r.ticket, admit.Read, 0, s.rf.Done())
+	if err != nil && s.stopped() {
 		return ErrStopped
-	case len(s.waiters.byRequest)+s.reading >= s.config.MaxInFlight:
-		return ErrBusy
 	}
-	return nil
+	return err
 }
 
-// errLate means that a request would probably be answered too late. Its caller gets ErrBusy.
-var errLate = errors.New("late")
-
-// auditWaiters tells a reference's suite if bytes are counted although nothing is in flight. Such
-// a leak does no harm at first, and then makes the server busy for ever. s.mu is held.
-func (s *Server[Op, Result]) auditWaiters() {
-	ws := &s.waiters
-	atRest := len(ws.byRequest) == 0 && len(ws.pausing) == 0
-	if !atRest || (ws.bytes == 0 && ws.pausingBytes == 0) {
-		return
+// queryIfAwaited runs the query of a read, unless its caller has gone. Admission only estimates a
+// wait, and a read, unlike an entry in the log, can still be dropped when its turn comes.
+func (s *Server[Op, Result]) queryIfAwaited(r *reader) error {
+	began := time.Now()
+	if r.ticket.Expired(began) {
+		return context.DeadlineExceeded
 	}
-	if probe, ok := s.config.Raft.Host.(interface{ Miscounted(error) }); ok {
-		probe.Miscounted(fmt.Errorf("counts %d bytes in flight and %d that pause, but has none",
-			ws.bytes, ws.pausingBytes))
-	}
+	r.query()
+	s.admission.Worked(admit.Read, time.Since(began))
+	s.admission.Leave(&r.ticket, true)
+	return nil
 }

@@ -43,12 +43,12 @@ func withCrowded(t *testing.T, f func(*crowded)) {
 // start starts the server. Its applier waits for a minute before each entry beyond the first skip.
 func (c *crowded) start(skip int) {
 	config, steps := c.config, 0
-	config.Gate = func() {
+	config.Host = gate(func() {
 		steps++
 		if steps > skip {
 			time.Sleep(time.Minute)
 		}
-	}
+	})
 	c.Server = Start[string, int](&journal{}, config)
 	time.Sleep(time.Second)
 }
@@ -93,16 +93,6 @@ func TestRetriesAreBoundedButNotRefused(t *testing.T) {
 		}
 		synctest.Wait()
 		c.requireBusy(1, false)
-	})
-}
-
-func TestRequestIsNotRefusedWhileAnotherAttemptPauses(t *testing.T) {
-	withCrowded(t, func(c *crowded) {
-		c.fill()
-		c.countPausing(Request{c.session, 1}, 1, 10)
-		c.requireBusy(1, false)
-		c.countPausing(Request{c.session, 1}, -1, 10)
-		c.requireBusy(1, true)
 	})
 }
 

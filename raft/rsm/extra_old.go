@@ -1,6 +1,7 @@
 package rsm
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -14,6 +15,13 @@ import (
 )
 
 // This file reads what earlier releases, and earlier versions of a machine, have stored.
+
+// cutCurrentHeader returns a command without its header, if that is the header that this replica
+// writes, and if the replica's state needs no upgrade.
+func (s *Server[Op, Result]) cutCurrentHeader(raw raft.Raw) (body []byte, ok bool) {
+	body, ok = bytes.CutPrefix(raw, s.header.append(make([]byte, 0, 32)))
+	return body, ok && s.formats.version >= 1 && !s.formats.inV1
+}
 
 // decodeOld is decode for any entry. A replica gets here only if it has old data, or data that it
 // can't read.
@@ -157,12 +165,12 @@ func renumber[Result any](all []Session[Result]) []Session[Result] {
 // upgradeSessions renumbers the sessions if h is the header of the first command after those of
 // version 1.
 func (s *Server[Op, Result]) upgradeSessions(h header) {
-	if s.inV1 && h != headerV1 {
+	if s.formats.inV1 && h != headerV1 {
 		all := renumber(slices.Collect(s.sessions.Since(0)))
 		s.sessions = NewSessions[Result](Unlimited)
 		for _, session := range all {
 			s.sessions.add(session)
 		}
 	}
-	s.inV1 = h == headerV1
+	s.formats.inV1 = h == headerV1
 }

@@ -69,12 +69,21 @@ type formats[Result any] struct {
 	earlier map[int]Format[Result]
 	machine machineType
 	unnamed bool // recover has found data from before firstNamed
+	inV1    bool // the last command or snapshot was of version 1: see extra_old.go
 }
 
 func newFormats[Op, Result any](m Machine[Op, Result]) formats[Result] {
 	version, earlier := formatsOf(m)
-	return formats[Result]{version, NewFormat[Op, Result](m.Apply, m.Restore), earlier,
-		machineTypeOf(m), false}
+	return formats[Result]{version: version, current: NewFormat[Op, Result](m.Apply, m.Restore),
+		earlier: earlier, machine: machineTypeOf(m)}
+}
+
+// warnIfUnnamed logs a warning if recover has found data without the names of its fields.
+func (fs *formats[Result]) warnIfUnnamed(c *Config) {
+	if fs.unnamed {
+		c.Logger.Warn("the disk has data of an earlier release, without the names of its "+
+			"fields: a changed type would misread it", "server", c.Me)
+	}
 }
 
 // of returns the format of a command or snapshot that has the header h.

@@ -309,7 +309,8 @@ func TestEachVersionHasItsOwnFormat(t *testing.T) {
 		{3, []int{1}, [5]int{1, 1, none, 3, none}},
 		{3, []int{0, 2, 4}, [5]int{0, none, 2, 3, none}},
 	} {
-		fs := formats[int]{tc.version, of(tc.version), map[int]Format[int]{}, machineType{}, false}
+		fs := formats[int]{version: tc.version, current: of(tc.version),
+			earlier: map[int]Format[int]{}}
 		for _, version := range tc.earlier {
 			fs.earlier[version] = of(version)
 		}
@@ -347,9 +348,10 @@ func TestOnlyAWholeHeaderIsCut(t *testing.T) {
 // Raft changes nothing on a disk that has anything unreadable, wherever that is.
 func TestDiskIsCheckedAsAWhole(t *testing.T) {
 	fs := newFormats(&sumV1{})
-	good := append(fs.header().append(nil), 0, 0, 0) // opens a session
+	good := append(header{envelopeVersion, 1}.append(nil), 0, 0, 0) // opens a session
 	newer := append(header{envelopeVersion, 2}.append(nil), 0, 0, 0)
-	state, _, err := envelope(fs.header(), machineType{}, NewSessions[amountV1](0), 0)
+	state, _, err := envelope(header{envelopeVersion, 1}, machineType{},
+		NewSessions[amountV1](0), 0)
 	require.NoError(t, err)
 	for bad := range 4 {
 		for _, unreadable := range [][]byte{newer, good[:1]} {
@@ -391,7 +393,7 @@ func TestSnapshotOfVersion1AndEntriesOfVersion2(t *testing.T) {
 		sessions := func() []Session[int] { return slices.Collect(l.sessions.Since(0)) }
 		require.NoError(t, l.applyMsg(raft.ApplyMsg{SnapshotValid: true, SnapshotIndex: 20,
 			Snapshot: old}))
-		require.True(t, l.inV1)
+		require.True(t, l.formats.inV1)
 		require.Equal(t, []Session[int]{{7, 7, 1, 10}, {3, 8, 2, 20}}, sessions())
 		apply(commandV1{})
 		apply(commandV1{})

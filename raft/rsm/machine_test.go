@@ -36,7 +36,7 @@ func TestReadGivenUp(t *testing.T) {
 		require.NoError(t, <-first)
 		require.True(t, looked)
 		require.NoError(t, s.Read(context.Background(), func() {}))
-		require.Zero(t, s.reading)
+		require.True(t, s.admission.Idle())
 		require.Empty(t, s.readers)
 	})
 }
@@ -89,7 +89,7 @@ func TestRepeatedWhileUnderWay(t *testing.T) {
 			require.Equal(t, 1, <-results)
 		}
 		require.Equal(t, []string{"a"}, c.done(leader))
-		require.Empty(t, s.waiters.byRequest)
+		require.Empty(t, s.waiters)
 		require.Zero(t, s.retries.Load())
 		require.Equal(t, 2, s.Raft().Status().LastIndex, "they share one entry")
 	})

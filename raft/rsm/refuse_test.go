@@ -66,7 +66,7 @@ func FuzzRestore(f *testing.F) {
 	two := NewSessions[int](3)
 	two.Open(0)
 	two.Open(0)
-	good, err := encodeSnapshot(s.formats.header(), two,
+	good, err := encodeSnapshot(header{envelopeVersion, 1}, two,
 		func() ([]byte, error) { return []byte("a\nb"), nil })
 	require.NoError(f, err)
 	require.NoError(f, s.restore(good))
@@ -87,7 +87,7 @@ func FuzzRestore(f *testing.F) {
 			return
 		}
 		all := s.sessions
-		again, err := encodeSnapshot(s.formats.header(), all, s.machine.Capture())
+		again, err := encodeSnapshot(header{envelopeVersion, 1}, all, s.machine.Capture())
 		require.NoError(t, err)
 		require.NoError(t, s.restore(again))
 		require.Equal(t, slices.Collect(all.Since(0)), slices.Collect(s.sessions.Since(0)))

@@ -266,7 +266,7 @@ func TestContextEndsWait(t *testing.T) {
 		require.ErrorIs(t, s.Read(ctx, func() {}), context.DeadlineExceeded)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		require.Len(t, s.waiters.byRequest, 1, "the command counts while it is in the log")
+		require.Len(t, s.waiters, 1, "the command counts while it is in the log")
 	})
 }
 
@@ -318,7 +318,7 @@ func TestBackPressureInBytes(t *testing.T) {
 		require.Equal(t, 7, busy)
 		_, err := s.Propose(context.Background(), strings.Repeat("a", 5000))
 		require.NoError(t, err)
-		require.Zero(t, s.waiters.bytes)
+		require.True(t, s.admission.Idle())
 	})
 }
 

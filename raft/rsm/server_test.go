@@ -21,6 +21,7 @@ import (
 	"6.824/raft"
 	"6.824/raft/consensus"
 	"6.824/raft/internal/locktest"
+	"6.824/raft/rsm/internal/admit"
 )
 
 // A loner is a replica that reaches none of its peers. A test plays its Raft and its applier.
@@ -56,12 +57,24 @@ func requireAtRest(t *testing.T, s *Server[string, int]) {
 	time.Sleep(time.Hour)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	assert.Empty(t, s.waiters.byRequest)
-	assert.Empty(t, s.waiters.pausing)
-	assert.Zero(t, s.waiters.bytes)
-	assert.Zero(t, s.waiters.pausingBytes)
+	assert.Empty(t, s.waiters)
 	assert.Zero(t, s.retries.Load())
-	assert.Zero(t, s.reading)
+	assert.True(t, s.admission.Idle())
+}
+
+// A gate is a host that calls a function whenever the applier passes its gate.
+type gate func()
+
+func (gate) Pace() float64   { return 1 }
+func (gate) Gate()           {}
+func (g gate) GateOf(string) { g() }
+
+func sleeps(d time.Duration) gate { return func() { time.Sleep(d) } }
+
+// bare returns a server without a Raft and an applier.
+func bare(maxInFlight int) *Server[string, int] {
+	return &Server[string, int]{config: Config{MaxInFlight: maxInFlight},
+		waiters: map[Request]*waiter[int]{}, admission: admit.New(admit.Limits{})}
 }
 
 // only is the list of servers of a replica that leads.
@@ -70,7 +83,7 @@ var only = []*labrpc.ClientEnd{nil}
 // entry returns the message for a proposal at an index.
 func (l *loner) entry(index int, op string) raft.ApplyMsg {
 	c := proposalCommand(1)
-	c.header = l.formats.header()
+	c.header = l.header
 	b, _ := l.operations.encode(c, &op)
 	return raft.ApplyMsg{CommandValid: true, CommandIndex: index, Command: raft.Raw(b)}
 }
@@ -122,7 +135,7 @@ func TestPausedHostUsesNoMachine(t *testing.T) {
 	} {
 		for _, killed := range []bool{false, true} {
 			var resumed chan struct{}
-			withLoner(t, Config{Gate: func() { <-resumed }}, func(l *loner) {
+			withLoner(t, Config{Host: gate(func() { <-resumed })}, func(l *loner) {
 				resumed = make(chan struct{})
 				wake(l)
 				synctest.Wait()
@@ -141,7 +154,8 @@ func TestPausedHostUsesNoMachine(t *testing.T) {
 // In a simulation, the scheduler must not decide between a read and an entry of one instant.
 func TestEntryComesBeforeAReadOfTheSameInstant(t *testing.T) {
 	var gates atomic.Int32
-	withLoner(t, Config{Gate: func() { gates.Add(1); time.Sleep(time.Second) }}, func(l *loner) {
+	slow := gate(func() { gates.Add(1); time.Sleep(time.Second) })
+	withLoner(t, Config{Host: slow}, func(l *loner) {
 		var seen int
 		r := &reader{query: func() { seen = len(l.journal.done) }, done: make(chan error, 1)}
 		require.NoError(t, l.queue(r))
@@ -159,7 +173,7 @@ func TestEntryComesBeforeAReadOfTheSameInstant(t *testing.T) {
 func TestOnlyNewMessagesAreAppliedAndCounted(t *testing.T) {
 	withLoner(t, Config{}, func(l *loner) {
 		l.config.MaxRaftState = 1000
-		state, err := encodeSnapshot(l.formats.header(), l.sessions,
+		state, err := encodeSnapshot(l.header, l.sessions,
 			(&journal{[]string{"s"}}).Capture())
 		require.NoError(t, err)
 		snapshot := func(index int) raft.ApplyMsg {
@@ -202,8 +216,25 @@ func TestWhenASnapshotIsDue(t *testing.T) {
 		s := &Server[string, int]{config: Config{MaxRaftState: tc.limit, LogRatio: 0.5},
 			logGrowth: tc.growth, shrunk: tc.shrunk}
 		s.lastSize.Store(int64(tc.last))
-		require.Equal(t, tc.due, s.snapshotDue(smallBacklog), "%+v", tc)
-		require.False(t, s.snapshotDue(smallBacklog+1))
+		require.Equal(t, tc.due, s.snapshotDue(), "%+v", tc)
+	}
+}
+
+func TestWhenASnapshotWaitsForTheBacklog(t *testing.T) {
+	const quarter = 2 << 20 // of the log
+	for _, tc := range []struct {
+		bound, growth, backlog int
+		waits                  bool
+	}{
+		{0, 100, smallBacklog, false}, {0, 100, smallBacklog + 1, true},
+		{0, quarter / 2, quarter / 4, false}, {0, quarter - 1, quarter, true},
+		{0, quarter, 2 * quarter, false}, {smallBacklog, 100, quarter, false},
+		{8 * quarter, 15 * quarter, 8 * quarter, true},
+		{8 * quarter, 16 * quarter, 9 * quarter, false},
+	} {
+		c := Config{MaxRaftState: 100, Raft: raft.Config{MaxBacklogBytes: tc.bound}}
+		c.setDefaults()
+		require.Equal(t, tc.waits, c.waitsForBacklog(tc.growth, tc.backlog), "%+v", tc)
 	}
 }
 
@@ -238,8 +269,8 @@ func TestOneSnapshotIsSavedAtATimeAndTheNextFollows(t *testing.T) {
 func TestWaiterFailsOnceItsLeadershipIsOver(t *testing.T) {
 	for term := 2; term <= 3; term++ {
 		for _, leads := range []bool{false, true} {
-			s := &Server[string, int]{waiters: newWaiters[int](), config: Config{MaxInFlight: 1}}
-			w, _, err := s.register(t.Context(), Request{1, 1}, 1)
+			s := bare(1)
+			w, _, err := s.register(Request{1, 1})
 			require.NoError(t, err)
 			s.roleChanged(2, true) // Raft accepts commands before it reports that it leads
 			s.roleChanged(term, leads)
@@ -248,50 +279,30 @@ func TestWaiterFailsOnceItsLeadershipIsOver(t *testing.T) {
 	}
 }
 
-func TestLimitsOfOperationsInFlightAreExact(t *testing.T) {
-	s := &Server[string, int]{waiters: newWaiters[int](),
-		config: Config{MaxInFlight: 4, MaxInFlightBytes: 10}}
-	write := func(session int64, size int) error {
-		_, _, err := s.register(t.Context(), Request{session, 1}, size)
-		return err
+func TestRetriesHaveABoundOfTheirOwn(t *testing.T) {
+	s := bare(4)
+	for attempt := range 1 + 4 {
+		_, retry, err := s.register(Request{1, 1})
+		require.NoError(t, err)
+		require.Equal(t, attempt > 0, retry)
 	}
-	require.NoError(t, write(1, 11), "a single operation may have any size")
-	s.waiters.answer(Request{1, 1}, outcome[int]{})
-	require.NoError(t, write(1, 1))
-	require.ErrorIs(t, write(2, 10), ErrBusy)
-	require.NoError(t, write(2, 9))
-	for range 4 {
-		require.NoError(t, write(2, 9), "a retry has no bytes of its own, and a bound of its own")
-	}
-	require.ErrorIs(t, write(2, 9), ErrBusy)
-	require.NoError(t, write(4, 0))
-	first, err := s.beginRead()
-	require.NoError(t, err)
-	_, err = s.beginRead()
+	_, _, err := s.register(Request{1, 1})
 	require.ErrorIs(t, err, ErrBusy)
-	require.ErrorIs(t, write(3, 0), ErrBusy)
-	s.endRead(first)
-	require.NoError(t, s.checkCalls())
 	s.fail(errPanic)
 	s.fail(ErrStopped)
-	require.Equal(t, []error{ErrStopped, errPanic}, []error{s.checkCalls(), s.err})
+	_, _, err = s.register(Request{2, 1})
+	require.Equal(t, []error{ErrStopped, errPanic}, []error{err, s.err})
 }
 
-func TestIdleReadersAreEmptyAndBounded(t *testing.T) {
-	s := &Server[string, int]{config: Config{MaxInFlight: 1 << 20}}
-	for range 2 {
-		readers := map[*reader]bool{}
-		for range maxIdleReaders + 1 {
-			r, _ := s.beginRead()
-			require.True(t, r.query == nil && !readers[r])
-			readers[r], r.query = true, func() {}
-		}
-		require.Empty(t, s.idleReaders)
-		for r := range readers {
-			s.endRead(r)
-		}
-		require.Len(t, s.idleReaders, maxIdleReaders)
-	}
+// The later attempt may be in the log.
+func TestRefusalSparesTheWaiterOfALaterAttempt(t *testing.T) {
+	s := bare(1)
+	first, _, _ := s.register(Request{1, 1})
+	s.failWaiters(ErrWrongLeader)
+	later, _, _ := s.register(Request{1, 1})
+	s.refuse(first, ErrBusy)
+	require.Equal(t, ErrWrongLeader, first.out.err)
+	require.Same(t, later, s.waiters[Request{1, 1}])
 }
 
 // A reader is served exactly when its index is applied, unless that can no longer happen.
@@ -350,7 +361,7 @@ func TestReaderWaitsForItsIndex(t *testing.T) {
 // A reader keeps waiting after a change of term if its index is already committed on this server.
 func TestReaderOfACommittedIndexOutlastsItsTerm(t *testing.T) {
 	var resumed chan struct{}
-	withLoner(t, Config{Gate: func() { <-resumed }}, func(l *loner) {
+	withLoner(t, Config{Host: gate(func() { <-resumed })}, func(l *loner) {
 		resumed = make(chan struct{})
 		l.commit(1, "a")
 		r := &reader{term: 1, index: 1, query: func() {}, done: make(chan error, 1)}
@@ -433,7 +444,7 @@ func TestTooLargeRequestIsAnsweredFromItsSession(t *testing.T) {
 			require.ErrorIs(t, err, want)
 			require.Equal(t, want == nil, got == 1)
 		}
-		require.Zero(t, len(l.waiters.byRequest))
+		require.Zero(t, len(l.waiters))
 	})
 	withLoner(t, Config{Raft: limited}, func(l *loner) {
 		_, err := l.Propose(context.Background(), large)
@@ -459,13 +470,13 @@ func TestNoncesDifferAlthoughRandRepeatsItself(t *testing.T) {
 	require.Len(t, nonces, 8)
 }
 
-// Whatever comes between, each call gets exactly one answer, and the limits hold.
+// Whatever comes between, each call gets exactly one answer.
 func TestCriticalSectionsHaveNoGaps(t *testing.T) {
 	var s *Server[string, int]
 	var r *reader
 	interrupt := func(call, other func()) { locktest.Interrupt(&s.mu, call, other) }
 	reset := func() {
-		s = &Server[string, int]{waiters: newWaiters[int](), config: Config{MaxInFlight: 1}}
+		s = bare(1)
 		r = &reader{done: make(chan error, 1)}
 	}
 	stop := func() { s.fail(ErrStopped) }
@@ -481,18 +492,11 @@ func TestCriticalSectionsHaveNoGaps(t *testing.T) {
 	interrupt(func() { canceled = s.dequeue(r) }, s.takeReady)
 	require.Equal(t, canceled, len(s.ready) == 0)
 
-	read, write := func() { _, _ = s.beginRead() },
-		func() { _, _, _ = s.register(t.Context(), Request{}, 0) }
-	for _, pair := range [][2]func(){{read, write}, {write, read}} {
-		reset()
-		interrupt(pair[0], pair[1])
-		require.Equal(t, 1, s.reading+len(s.waiters.byRequest))
-	}
-
+	write := func() { _, _, _ = s.register(Request{}) }
 	for _, pair := range [][2]func(){{write, stop}, {stop, write}} {
 		reset()
 		interrupt(pair[0], pair[1])
-		require.Zero(t, len(s.waiters.byRequest))
+		require.Zero(t, len(s.waiters))
 	}
 }
 

@@ -3,11 +3,6 @@ package rsm
 import (
 	"fmt"
 	"io"
-	"math"
-	"reflect"
-	"slices"
-
-	"6.824/labgob"
 )
 
 // snapshot is the content of a snapshot: the machine's state, and the sessions at the same index.
@@ -59,10 +54,9 @@ func (s *Server[Op, Result]) countEntry(size int) error {
 //
 // The growth of the log is computed from the applied entries. The size of raft's state would be
 // simpler, but it changes concurrently, and the time of a snapshot would then depend on the
-// scheduler. The backlog changes only in a turn of raft, which Config.Gate has waited for.
+// scheduler.
 func (s *Server[Op, Result]) compact() error {
-	backlog := min(s.rf.Backlog(), s.config.maxBacklog())
-	if s.saving.Load() || !s.snapshotDue(backlog) || s.inV1 { // extra_old.go explains inV1
+	if s.saving.Load() || !s.snapshotDue() || s.postponesSnapshot() {
 		return nil
 	}
 	if s.stopped() { // Kill may have come during a read
@@ -86,34 +80,9 @@ func (s *Server[Op, Result]) compact() error {
 	return nil
 }
 
-// With each snapshot, raft writes the entries that are not applied yet to the disk again. Unless
-// they are few, a snapshot waits until it replaces backlogRatio times as many bytes. A higher ratio
-// would save more writes under overload, but would let the log grow further beyond MaxRaftState.
-const (
-	backlogRatio = 2
-	smallBacklog = 16 << 10 // bytes
-)
-
-// quarterOfLog returns a quarter of the size that the log may reach under load: the course's eight
-// times MaxRaftState, but at least 8 MiB, so that a smaller MaxRaftState costs no throughput.
-//
-// One quarter is for the applied entries that wait for a snapshot, and one for the backlog. A
-// follower needs the other two: it gets more entries before it learns that the last ones are
-// committed, and before its request for a pause arrives.
-func (c *Config) quarterOfLog() int {
-	if c.MaxRaftState <= 0 || c.MaxRaftState > math.MaxInt/2 {
-		return math.MaxInt
-	}
-	return 2 * max(c.MaxRaftState, 1<<20)
-}
-
 // snapshotDue reports whether the log has grown enough for a snapshot.
-func (s *Server[Op, Result]) snapshotDue(backlog int) bool {
+func (s *Server[Op, Result]) snapshotDue() bool {
 	if s.config.MaxRaftState <= 0 || s.logGrowth < max(s.config.MaxRaftState/2, 1) {
-		return false
-	}
-	mayGrow := s.config.hasOwnBound() || s.logGrowth < s.config.quarterOfLog()
-	if mayGrow && backlog > smallBacklog && backlog > s.logGrowth/backlogRatio {
 		return false
 	}
 	return s.shrunk || float64(s.logGrowth) >= s.config.LogRatio*float64(s.lastSize.Load())
@@ -153,14 +122,7 @@ func (s *Server[Op, Result]) save(index int, sessions *Sessions[Result], state c
 	if err != nil {
 		return fmt.Errorf("rsm: encoding the machine's state: %w", err)
 	}
-	h := s.formats.header()
-	before, after, err := envelope(h, s.formats.machine, sessions, size)
-	if err != nil {
-		s.config.Logger.Warn("the snapshot leaves out results that can't be encoded; use "+
-			"exported fields, and return an error as a string or a code",
-			"server", s.config.Me, "index", index, "err", err)
-		before, after, err = partialEnvelope(h, s.formats.machine, sessions, size)
-	}
+	before, after, err := s.envelopeAt(index, sessions, size)
 	if err != nil {
 		return err
 	}
@@ -194,103 +156,12 @@ func (c *counter) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// envelope returns this package's part of a snapshot, such as the sessions: the bytes before and
-// after the machine's state, which has size bytes. The state is streamed between the two.
-func envelope[Result any](
-	h header, m machineType, sessions *Sessions[Result], size int,
-) (before, after []byte, err error) {
-	snap := snapshot[Result]{Sessions: slices.Collect(sessions.Since(0)), Type: m.hash,
-		Fields: m.fields}
-	loss := labgob.NewLossCheck[Result]()
-	for i := range snap.Sessions {
-		if err := loss.Check(&snap.Sessions[i].Last); err != nil {
-			return nil, nil, err
-		}
-		if last := snap.Sessions[i].lastRequest(); sessions.isUnsaved(last) {
-			snap.Unsaved = append(snap.Unsaved, last)
-		}
-	}
-	return snap.encodeAround(h, size)
-}
-
-// encodeAround returns the bytes of a snapshot before and after a machine's state of size bytes.
-func (snap snapshot[Result]) encodeAround(h header, size int) (before, after []byte, err error) {
-	switch {
-	case len(snap.Fields) > 0:
-		h.envelope = envelopeWithFields
-	case len(snap.Unsaved) > 0:
-		h.envelope = envelopeWithUnsaved
-	}
-	codec, err := labgob.CodecFor(reflect.TypeFor[snapshot[Result]]())
-	if err != nil {
-		return nil, nil, fmt.Errorf("rsm: encoding results: %w", err)
-	}
-	// Encode a snapshot with one byte as a stand-in for the state, and then cut the stand-in out.
-	const (
-		sessionSize = 64 // estimated bytes per session
-		standIn     = 2  // bytes of the stand-in: its length, and its content
-		end         = 1  // bytes that end the struct
-	)
-	snap.Machine = make([]byte, min(size, 1))
-	b := h.append(make([]byte, 0, sessionSize*(len(snap.Sessions)+1)))
-	b, err = codec.AppendNamed(b, snap)
-	if err != nil || size == 0 {
-		return b, nil, err
-	}
-	after = slices.Clone(b[len(b)-end:])
-	return labgob.AppendLength(b[:len(b)-standIn-end], size), after, nil
-}
-
-// decodeSnapshot decodes a snapshot after its header. Its results were stored with the type Old.
-// It leaves out the results that do not fit Result, and refuses data that fits neither type.
-func decodeSnapshot[Old, Result any](envelope int, b []byte) (snapshot[Result], error) {
-	// Fields may be added within a version, so Result may have stored ones that Old lacks.
-	if envelope >= firstNamed {
-		current, err := decodeCurrent[Result](b)
-		if err == nil || reflect.TypeFor[Old]() == reflect.TypeFor[Result]() {
-			return current, err
-		}
-	}
-	old, err := decodeOldSnapshot[Old](envelope, b)
-	if same, ok := any(old).(snapshot[Result]); ok || err != nil {
-		return same, err
-	}
-	return convertResults[Result](old), nil
-}
-
-// decodeCurrent decodes a snapshot with named fields, all of which must fit Result.
-func decodeCurrent[Result any](b []byte) (snap snapshot[Result], err error) {
-	codec, err := labgob.CodecFor(reflect.TypeOf(snap))
-	if err != nil {
-		return decodeWithoutResults[Result](b)
-	}
-	err = codec.DecodeShared(b, &snap)
-	return snap, err
-}
-
-// readSnapshot decodes all of a snapshot but the machine's state, which f restores.
-func (fs *formats[Result]) readSnapshot(b []byte, from snapshotSource) (
-	h header, f Format[Result], snap snapshot[Result], err error,
-) {
-	if h, b, err = cutHeader(b); err == nil {
-		f, err = fs.of(h)
-	}
-	if err == nil {
-		snap, err = f.snapshot(h.envelope, b)
-	}
-	if err == nil && h.machine == fs.version {
-		err = fs.machine.checkFields(snap.Fields, snap.Machine, from)
-	}
-	return h, f, snap, err
-}
-
-// restore replaces the state with that of a snapshot.
+// restore replaces the sessions and the machine's state with those of a snapshot.
 func (s *Server[Op, Result]) restore(b []byte) error {
-	h, f, snap, err := s.formats.readSnapshot(b, anyServer)
+	snap, restoreMachine, err := s.formats.openSnapshot(b)
 	if err != nil {
 		return err
 	}
-	s.inV1 = h == headerV1
 	s.sessions = NewSessions[Result](Unlimited)
 	for _, session := range snap.Sessions {
 		if err := s.sessions.Load(session); err != nil {
@@ -298,8 +169,6 @@ func (s *Server[Op, Result]) restore(b []byte) error {
 		}
 	}
 	s.sessions.markUnsaved(snap.Unsaved)
-	if h.machine == s.formats.version {
-		return s.restoreMachine(snap.Machine)
-	}
-	return f.restore(snap.Machine)
+	s.copySessions()
+	return restoreMachine(snap.Machine)
 }

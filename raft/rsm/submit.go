@@ -2,7 +2,6 @@ package rsm
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 )
@@ -25,10 +24,7 @@ func (s *Server[Op, Result]) Submit(ctx context.Context, request Request, op Op)
 		return none, fmt.Errorf("%w: request %+v", ErrSessionExpired, request)
 	}
 	out := s.replicate(ctx, command{Request: request}, &op)
-	if errors.Is(out.err, ErrTooLarge) {
-		out.result, out.err = s.recall(ctx, request, out.err)
-	}
-	return out.result, s.qualifyBusy(request, out.err)
+	return s.allowForEarlierAttempts(ctx, request, out)
 }
 
 // Propose replicates an operation without a session. It is applied once per attempt that reaches
@@ -42,45 +38,38 @@ func (s *Server[Op, Result]) Propose(ctx context.Context, op Op) (Result, error)
 // longer tell whether it will be. A waiter stands for the request meanwhile. In the first case,
 // advance in apply.go answers it, and in the second, roleChanged.
 func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) outcome[Result] {
-	c.header = s.formats.header()
+	c.header = s.header
 	encoded, err := s.operations.encode(c, op)
-	if err == nil {
-		err = s.checkSize(len(encoded))
-	}
 	if err != nil {
 		return outcome[Result]{err: err}
 	}
-	w, retry, err := s.register(ctx, c.Request, len(encoded))
-	if err == errLate { // only under overload
-		w, retry, err = s.registerLater(ctx, c.Request, len(encoded))
-	}
-	switch {
-	case err != nil:
+	w, retry, err := s.register(c.Request)
+	if err != nil {
 		return outcome[Result]{err: err}
-	case retry: // an earlier attempt is in the log, and still waits at this server
+	}
+	if retry { // the first attempt has offered the command
 		defer s.retries.Add(-1)
-	default:
-		s.appendToLog(c.Request, encoded)
+	} else {
+		s.offer(ctx, w, encoded)
 	}
 	return w.wait(ctx)
 }
 
-// appendToLog passes a request's command to Raft. Offer is Start without an index: it refuses
-// unless this server leads, and the waiter then gets ErrWrongLeader. s.mu is not held, since
-// Raft's loop needs that lock for roleChanged, and may run on this goroutine.
-func (s *Server[Op, Result]) appendToLog(r Request, encoded []byte) {
-	refusal := s.rf.Offer(encoded)
-	if refusal == nil {
+// offer passes a waiter's command to Raft, unless the server is overloaded. Raft's Offer is Start
+// without an index. s.mu is not held, since Raft's loop needs that lock for roleChanged, and may
+// run on this goroutine.
+func (s *Server[Op, Result]) offer(ctx context.Context, w *waiter[Result], encoded []byte) {
+	if err := s.admitWrite(ctx, w, len(encoded)); err != nil {
+		s.refuse(w, err)
 		return
 	}
-	if s.stopped() {
-		s.failWithRaft() // which answers the waiter
-		return
+	switch err := s.rf.Offer(encoded); {
+	case err == nil:
+	case s.stopped():
+		s.refuse(w, ErrStopped)
+	default: // admitWrite has ruled out the other reasons
+		s.refuse(w, ErrWrongLeader)
 	}
-	// register and checkSize have ruled out the other reasons.
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.waiters.answer(r, outcome[Result]{err: ErrWrongLeader})
 }
 
 // roleChanged is called by raft when its term or role changes, or when this server is left without
@@ -90,7 +79,7 @@ func (s *Server[Op, Result]) roleChanged(term int, leader bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if deposed := s.leader && (!leader || term > s.term); deposed {
-		s.waiters.failAll(ErrWrongLeader)
+		s.failWaiters(ErrWrongLeader)
 	}
 	s.term, s.leader = term, leader
 	s.failStranded()

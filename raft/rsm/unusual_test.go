@@ -131,7 +131,6 @@ type ticketService struct {
 func (s *ticketService) boot(p rsmtest.Peer) rsmtest.Server {
 	config := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister, MaxRaftState: 1000}
 	p.Simulated(&config)
-	p.CheckCapture(&config)
 	d := &dispenser{world: s.World, numbers: map[string]int{}}
 	s.mu.Lock()
 	upgraded := s.upgraded

@@ -2,22 +2,45 @@ package rsm
 
 import (
 	"context"
-	"time"
 
-	"6.824/raft/rsm/internal/deadline"
+	"6.824/raft/rsm/internal/admit"
 )
 
 // waiter stands for a request in flight. It is registered before the command is passed to raft, so
 // that the command can't be applied unnoticed. It stays until the command is applied or the
-// leadership ends, even if its caller gives up: the command still takes memory and time.
+// leadership ends, even if its caller gives up: a retry can then share it.
 type waiter[Result any] struct {
-	request  Request
-	size     int // of the command in bytes
-	began    time.Time
-	deadline time.Time // the first caller's deadline; zero if there is none
-	place    int       // the number of waiters when it began, itself included
-	out      outcome[Result]
-	done     chan struct{} // closed once out is set
+	request Request
+	out     outcome[Result]
+	done    chan struct{} // closed once out is set
+	ticket  admit.Ticket  // counts the request towards the server's load
+}
+
+// outcome is the result of a request.
+type outcome[Result any] struct {
+	result Result
+	id     int64 // of a new session, or a unique ID
+	err    error
+}
+
+// register returns the waiter for a request. If the request is in flight already, the call is a
+// retry: it shares the first attempt's waiter and log entry, and counts in s.retries.
+func (s *Server[Op, Result]) register(r Request) (w *waiter[Result], retry bool, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	w, retry = s.waiters[r]
+	switch {
+	case s.err != nil:
+		return nil, false, ErrStopped
+	case !retry:
+		w = &waiter[Result]{request: r, done: make(chan struct{})}
+		s.waiters[r] = w
+	case s.retries.Load() >= int64(s.config.MaxInFlight):
+		return nil, false, ErrBusy
+	default:
+		s.retries.Add(1)
+	}
+	return w, retry, nil
 }
 
 // wait returns the outcome, or the error of ctx if that ends first.
@@ -38,86 +61,26 @@ func (w *waiter[Result]) wait(ctx context.Context) outcome[Result] {
 	}
 }
 
-// outcome is the result of a request.
-type outcome[Result any] struct {
-	result Result
-	id     int64 // of a new session, or a unique ID
-	err    error
-}
-
-// waiters has the requests in flight.
-type waiters[Result any] struct {
-	byRequest map[Request]*waiter[Result]
-	bytes     int // total size of their commands
-
-	// The calls that pause in registerLater, and may still become waiters.
-	pausing      map[Request]int
-	pausingBytes int
-	refusesUntil time.Time // a recent refusal concerns the deadlines before this time
-
-	pace pace
-}
-
-func newWaiters[Result any]() waiters[Result] {
-	return waiters[Result]{byRequest: map[Request]*waiter[Result]{}, pausing: map[Request]int{}}
-}
-
-// register returns the waiter for a request whose command has size bytes. If the request is in
-// flight already, the call is a retry: it shares the first attempt's waiter and log entry.
-func (s *Server[Op, Result]) register(ctx context.Context, r Request, size int) (
-	w *waiter[Result], retry bool, err error,
-) {
-	w = &waiter[Result]{request: r, size: size, began: time.Now(), done: make(chan struct{})}
-	w.deadline, _ = deadline.Of(ctx)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.auditWaiters()
-	s.noteInherited()
-	if first := s.waiters.byRequest[r]; first != nil {
-		if s.retries.Load() >= int64(s.config.MaxInFlight) {
-			return nil, false, ErrBusy
-		}
-		s.retries.Add(1)
-		return first, true, nil
-	}
-	if err := s.checkCalls(); err != nil {
-		return nil, false, err
-	}
-	if err := s.checkQueue(w); err != nil {
-		return nil, false, err
-	}
-	s.waiters.add(w)
-	return w, false, nil
-}
-
-// add adds w, whose request must not have a waiter yet.
-func (ws *waiters[Result]) add(w *waiter[Result]) {
-	ws.byRequest[w.request] = w
-	ws.bytes += w.size
-	w.place = len(ws.byRequest)
-	if w.place == 1 {
-		ws.pace.since, ws.pace.latest = w.began, 0
-	}
-}
-
-// answer answers and removes the waiter of a request, if there is one.
-func (ws *waiters[Result]) answer(r Request, out outcome[Result]) {
-	w := ws.byRequest[r]
-	if w == nil {
-		return
-	}
-	delete(ws.byRequest, r)
-	ws.bytes -= w.size
-	if out.err == nil {
-		ws.pace.answered(w.began, w.size, w.place)
-	}
+// answer removes a waiter, and wakes the calls that wait for it. s.mu is held.
+func (s *Server[Op, Result]) answer(w *waiter[Result], out outcome[Result]) {
+	delete(s.waiters, w.request)
+	s.admission.Leave(&w.ticket, out.err == nil)
 	w.out = out
 	close(w.done)
 }
 
-// failAll answers all waiters with an error.
-func (ws *waiters[Result]) failAll(err error) {
-	for r := range ws.byRequest {
-		ws.answer(r, outcome[Result]{err: err})
+// refuse answers a waiter whose command has not entered the log, unless it has its answer already.
+func (s *Server[Op, Result]) refuse(w *waiter[Result], err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.waiters[w.request] == w {
+		s.answer(w, outcome[Result]{err: err})
+	}
+}
+
+// failWaiters answers all waiters with an error. s.mu is held.
+func (s *Server[Op, Result]) failWaiters(err error) {
+	for _, w := range s.waiters {
+		s.answer(w, outcome[Result]{err: err})
 	}
 }

@@ -14,33 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/raft"
+	"6.824/raft/rsm/internal/admit"
+	"6.824/raft/rsm/internal/deadline"
 )
-
-// withBacklogBound makes a server treat every queue as an overload.
-var withBacklogBound = Config{MaxInFlight: 2000, Raft: raft.Config{MaxBacklogBytes: 1 << 20}}
-
-func TestOnlyRequestsThatWouldBeLateAreRefused(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		within := func(d time.Duration) context.Context {
-			ctx, cancel := context.WithTimeout(t.Context(), d)
-			t.Cleanup(cancel)
-			return ctx
-		}
-		for ctx, want := range map[context.Context]int{
-			within(time.Second): 34, within(time.Millisecond): fewWaiters, t.Context(): 1000,
-		} {
-			s := &Server[string, int]{waiters: newWaiters[int](),
-				config: withBacklogBound}
-			s.waiters.pace.gap = float64(10 * time.Millisecond)
-			for session := range int64(1000) {
-				_, _, _ = s.register(ctx, Request{session, 1}, 0)
-			}
-			require.Len(t, s.waiters.byRequest, want)
-			_, _, err := s.register(ctx, Request{0, 1}, 0)
-			require.NoError(t, err, "a retry costs nothing")
-		}
-	})
-}
 
 // One after the other, these operations would take many times their deadline.
 func TestBurstThatTheServerCanTakeIsNotRefused(t *testing.T) {
@@ -146,67 +122,53 @@ func TestOneImpatientCallerIsNoOverload(t *testing.T) {
 	})
 }
 
-// admitted returns how many of 1000 requests at once get into the log.
-func admitted(s *Server[string, int], size int, patience time.Duration) (n int) {
-	s.config.MaxInFlight, s.config.MaxInFlightBytes = defaultMaxInFlight, defaultMaxInFlightBytes
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	for seq := range int64(1000) {
-		if _, _, err := s.register(ctx, Request{int64(size), seq}, size); err == nil {
-			n++
+// Nothing tells the server how slow these reads are before it has admitted them all.
+func TestReadIsDroppedOnceItsClientHasGone(t *testing.T) {
+	withLoner(t, Config{Servers: only}, func(l *loner) {
+		ctx := deadline.OfClient(time.Now().Add(95 * time.Millisecond))
+		served := 0
+		var readers sync.WaitGroup
+		for range 100 {
+			readers.Go(func() {
+				ran := false
+				err := l.Read(ctx, func() {
+					ran = true
+					served++
+					time.Sleep(10 * time.Millisecond)
+				})
+				assert.Equal(t, ran, err == nil, "%v", err)
+			})
 		}
-	}
-	return n
+		readers.Wait()
+		require.Equal(t, 10, served)
+	})
 }
 
-func TestWhatHoldsUpABurst(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		idle := func() *Server[string, int] {
-			s := &Server[string, int]{waiters: newWaiters[int]()}
-			s.waiters.pace = pace{gap: 1e6, size: 100, least: time.Millisecond}
-			return s
+func TestRetrySharesAnAttemptThatPauses(t *testing.T) {
+	withHundredASecond(t, func(l *loner) {
+		session, err := l.Open(context.Background(), 0)
+		require.NoError(t, err)
+		before := l.Raft().Status().LastIndex
+		go l.burst(200, time.Minute)
+		synctest.Wait()
+		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+		defer cancel()
+		var attempts sync.WaitGroup
+		for range 2 {
+			attempts.Go(func() {
+				_, err := l.Submit(ctx, Request{session, 1}, "a")
+				assert.True(t, Refused(err), "%v", err)
+			})
 		}
-		require.Equal(t, 1000, admitted(idle(), 100, time.Millisecond/2),
-			"a deadline that no answer can meet: a retry will share the first attempt")
-
-		s := idle()
-		s.waiters.pace.applied(time.Minute)
-		require.Equal(t, 1000, admitted(s, 100, time.Second), "after one slow entry")
-
-		s = idle()
-		s.waiters.pace.latest = time.Minute
-		require.Equal(t, 1000, admitted(s, 100, time.Second/2), "after an earlier slow answer")
-
-		for latest, want := range map[time.Duration]int{ // the answer took that long
-			150 * time.Millisecond: 1000,
-			200 * time.Millisecond: 199,
-		} {
-			s = idle()
-			s.waiters.add(&waiter[int]{})
-			s.waiters.pace.latest = latest
-			require.InDelta(t, want, admitted(s, 100, 200*time.Millisecond), 2, "after %v", latest)
-		}
-
-		s = idle()
-		s.waiters.refused(time.Millisecond)
-		require.Equal(t, 1000, admitted(s, 100, time.Second/2), "after a more impatient caller")
-		s = idle()
-		s.waiters.refused(time.Second / 2)
-		require.Equal(t, 500, admitted(s, 100, time.Second/2), "after an equally patient one")
-
-		s = &Server[string, int]{waiters: newWaiters[int]()}
-		s.waiters.pace.applying.Store(int64(10 * time.Millisecond))
-		s.countPausing(Request{}, 1, 0)
-		require.Equal(t, 100, admitted(s, 100, time.Second), "at a leader that has answered nobody")
-
-		s = idle()
-		require.Equal(t, 16, admitted(s, 64<<10, time.Second), "large commands on an unknown link")
-		require.Equal(t, 1000, admitted(s, 100, time.Second/2), "small commands behind them")
+		synctest.Wait()
+		assert.EqualValues(t, 1, l.retries.Load())
+		attempts.Wait()
+		assert.Equal(t, before+200, l.Raft().Status().LastIndex)
 	})
 }
 
 func TestOverloadedServiceLosesItsLeader(t *testing.T) {
-	slow := func(c *Config) { c.Gate = func() { time.Sleep(10 * time.Millisecond) } }
+	slow := func(c *Config) { c.Host = sleeps(10 * time.Millisecond) }
 	inBubble(t, 3, slow, func(c *cluster) {
 		first := c.leader()
 		time.AfterFunc(3*time.Second, func() { c.isolate(first) })
@@ -249,7 +211,7 @@ func TestOverloadedServiceLosesItsLeader(t *testing.T) {
 
 // Only a caller of Start can be refused because nothing is applied.
 func TestSlowMachineCausesNoWarningAboutStart(t *testing.T) {
-	stuck := Config{Servers: only, Gate: func() { time.Sleep(time.Minute) },
+	stuck := Config{Servers: only, Host: sleeps(time.Minute),
 		Raft: raft.Config{MaxBacklogBytes: 1}}
 	withLoner(t, stuck, func(l *loner) {
 		l.burst(3, 10*time.Second)
@@ -258,7 +220,7 @@ func TestSlowMachineCausesNoWarningAboutStart(t *testing.T) {
 }
 
 func TestDefaultServerBoundsItsMemory(t *testing.T) {
-	stuck := Config{Servers: only, Gate: func() { time.Sleep(time.Minute) }}
+	stuck := Config{Servers: only, Host: sleeps(time.Minute)}
 	withLoner(t, stuck, func(l *loner) {
 		mebibyte, refused := string(make([]byte, 1<<20)), 0
 		for range 80 {
@@ -273,34 +235,17 @@ func TestDefaultServerBoundsItsMemory(t *testing.T) {
 	})
 }
 
-// Each answer takes more than half of the deadline, but not because of the other requests.
-func TestLongLinkIsNoOverload(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := &Server[string, int]{waiters: newWaiters[int](), config: withBacklogBound}
-		refused := 0
-		for session := range int64(10_000) {
-			ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
-			if _, _, err := s.register(ctx, Request{session, 1}, 0); err != nil && session > 5000 {
-				refused++
-			}
-			cancel()
-			s.waiters.answer(Request{session - 60, 1}, outcome[int]{})
-			time.Sleep(time.Millisecond)
-		}
-		require.Zero(t, refused)
-	})
-}
-
 func TestBusyServerSaysThatAnOperationIsTooLarge(t *testing.T) {
 	for limit, config := range map[string]Config{
 		"calls": {MaxInFlight: 1}, "bytes": {MaxInFlightBytes: 100},
 	} {
 		config.Servers, config.Raft.MaxTransferBytes = only, 1000
 		withLoner(t, config, func(l *loner) {
-			_, _, err := l.register(context.Background(), Request{1, 1}, 100)
-			require.NoError(t, err)
+			var other admit.Ticket
+			require.NoError(t, l.admission.Admit(t.Context(), &other, admit.Write, 100, nil))
+			defer l.admission.Leave(&other, false)
 			for size, want := range map[int]error{500: ErrBusy, 1000: ErrTooLarge} {
-				_, err = l.Propose(context.Background(), string(make([]byte, size)))
+				_, err := l.Propose(context.Background(), string(make([]byte, size)))
 				require.ErrorIs(t, err, want, limit)
 			}
 		})

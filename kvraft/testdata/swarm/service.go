@@ -30,7 +30,6 @@ func (p Peer) Configure(c *rsm.Config) {
 	p.Simulated(c)
 	p.apply(c)
 	c.Raft.LeaseDrift = p.run.leaseDrift
-	p.CheckCapture(c)
 	p.watchSnapshots(&c.Raft)
 	if len(p.run.pad) < largePad { // which would need too many tiny messages
 		p.DrawLimits()(c)

@@ -12,7 +12,7 @@ import (
 var suite = kvrafttest.Suite(kvrafttest.Implementation{
 	Start: func(p kvrafttest.Peer) []tester.IService {
 		return kvraft.StartKVServer(p.Ends, tester.GRP0, p.Me, p.Persister, p.MaxRaftState,
-			p.Simulated, p.CheckCapture, p.DrawLimits())
+			p.Simulated, p.DrawLimits())
 	},
 	Clerk: kvraft.MakeClerk,
 }, labtest.Strict(), labtest.Tiered(), labtest.Can(labtest.Machines))

@@ -17,7 +17,6 @@ var suite = shardtest.Suite(shardtest.Implementation[*shardctrler.ShardCtrler]{
 		return shardgrp.StartServerShardGrp(p.Ends, p.GID, p.Me, p.Persister,
 			p.MaxRaftState, func(c *shardgrp.Config) {
 				p.Simulated(&c.Config)
-				p.CheckCapture(&c.Config)
 				p.DrawLimits("TestBusyShards")(&c.Config) // which needs many puts in flight
 				c.Observe = func(t shardgrp.Transition) {
 					to := shardtest.Transition{GID: t.GID, Moves: t.Moves, Nums: t.Nums}

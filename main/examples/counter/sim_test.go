@@ -78,7 +78,6 @@ func faults(w *sim.World) {
 		config := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister}
 		config.MaxRaftState = 4096 // bytes of log between two snapshots
 		p.Simulated(&config)
-		p.CheckCapture(&config)
 		c := &Counter{service.Start(&total{}, config)}
 		p.Serve(c, c.Raft())
 		return c

@@ -14,6 +14,7 @@ var upgrade = strings.NewReplacer(
 	`"6.824/raft/rsm/clerk"`, `"6.824/raft/rsm/clerk"; "6.824/raft/rsm/service"`,
 	"clerk.Service", "service.Server",
 	"clerk.NewService", "service.Start",
+	"p.CheckCapture(&config)", "",
 ).Replace
 
 // The release's own tests have shown that its README and its guide quote the code of these two

@@ -219,7 +219,7 @@ func TestTimeoutDerivedFromARequestFiresForAnyWithin(t *testing.T) {
 	}
 }
 
-func TestServerAnswersAfterTheDeadlineOfARequestsOwnContext(t *testing.T) {
+func TestServerAnswersOnlyWritesAfterTheirClientsDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _, _ := startChores(t, 1)
 		defer time.Sleep(time.Second) // for the machine, if Submit gives up
@@ -231,9 +231,8 @@ func TestServerAnswersAfterTheDeadlineOfARequestsOwnContext(t *testing.T) {
 		require.Equal(t, 1, written.Done)
 		require.NoError(t, ctx.Err())
 
-		read, err := s.ReadAll(ctx, []chore{{}})
-		require.NoError(t, err)
-		require.Equal(t, []receipt{written}, read)
+		_, err = s.ReadAll(ctx, []chore{{}})
+		require.ErrorIs(t, err, context.DeadlineExceeded, "no retry can use the result of a read")
 
 		late := service.Addressee{Within: -1}
 		var opened service.OpenReply

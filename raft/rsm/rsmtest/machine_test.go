@@ -1,7 +1,6 @@
 package rsmtest
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -12,13 +11,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/tier"
-	"6.824/raft/rsm"
-	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/rsmtest/internal/machinecheck"
-	"6.824/raft/rsm/service"
 )
 
 // firstViolation returns the text of the first violation in five seeds, or "".
@@ -158,34 +153,4 @@ func TestAnAnswerFromAnOlderStateIsNotLinearizable(t *testing.T) {
 	assert.False(t, ok, "a stale read")
 	ok, _ = step(5, write, machinecheck.Reply{Writes: 5})
 	assert.False(t, ok, "a write that was seen before it was called")
-}
-
-type shelfServer struct {
-	*service.Server[shelfOp, shelfResult]
-}
-
-// withCheckCapture is a scenario in which each server falls behind once.
-func (v variant) withCheckCapture(w *sim.World) {
-	servers := NewReplicas(w, "shelf", 3, func(p Peer) Server {
-		config := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister, MaxRaftState: 2000}
-		s := &shelfServer{service.Start(v.newShelf(), config, p.Simulated, p.CheckCapture)}
-		p.Serve(s, s.Raft())
-		return s
-	})
-	servers.Start()
-	client := clerk.NewClient[shelfOp, shelfResult]("shelfServer", servers.Dialer("client/0").Ends)
-	for _, name := range servers.Names() {
-		w.Inject(fault.Schedule{{For: time.Second, Kind: "isolate", Nodes: []string{name}}})
-		for range 60 {
-			op, _ := drawShelfOp(5)(w.Rand("client"))
-			_, err := client.Write(context.Background(), op)
-			require.NoError(w, err)
-			w.Sleep(25 * time.Millisecond)
-		}
-	}
-}
-
-func TestCheckCaptureReportsOnlyARestoreThatMerges(t *testing.T) {
-	assert.Contains(t, firstViolation(t, restoreMerges.withCheckCapture), "Restore at shelf/")
-	assert.Empty(t, firstViolation(t, paddedSnapshot.withCheckCapture))
 }

@@ -12,7 +12,6 @@ import (
 	"6.824/raft"
 	"6.824/raft/internal/limits"
 	"6.824/raft/rsm"
-	"6.824/raft/rsm/rsmtest/internal/machinecheck"
 )
 
 // Server is a server of a service. It registers its RPC handlers, and those of its Raft, with
@@ -70,34 +69,16 @@ func (p Peer) Dial(server string) *labrpc.ClientEnd { return p.Process.Dial(serv
 // once it has sent the message.
 func (p Peer) Gate() { p.Process.GateOf("service") }
 
-// CheckCapture makes the run fail if applying an entry changes a captured state, or if Restore is
-// seen to keep a part of the old state. It is not for a machine whose encoder sleeps, or whose
-// Apply waits for it: see [rsm.Config.CaptureChanged]. To confirm a suspicion of Restore, it
-// sets the machine back for a moment: see [rsm.Config.RestoreMerged]. [TestMachine] checks more.
-func (p Peer) CheckCapture(c *rsm.Config) {
-	c.RestoreMerged = func() {
-		p.replicas.World.FailBeyond(machinecheck.RestoreReplaces,
-			"Restore at %s keeps a part of the state that the machine had before, such as the "+
-				"keys of a map. It must begin with an empty state.", p.Process.Name())
-	}
-	c.CaptureChanged = func(index int) {
-		p.replicas.World.FailBeyond(machinecheck.StableCapture,
-			"%s has captured its state for a snapshot, and applying entry %d has changed what "+
-				"was captured. Apply goes on while a snapshot is encoded.", p.Process.Name(),
-			index)
-	}
-}
-
 // Simulated configures a service on raft/rsm for a simulated world: it draws its random numbers
 // from the process, follows the machine's clock and pauses, and reports changes of leadership.
 func (p Peer) Simulated(c *rsm.Config) {
 	c.Rand = p.Process.Rand("rsm")
-	c.Gate = p.Gate
 	c.MaxSessions = p.MaxSessions
 	c.Logger = slog.New(slog.DiscardHandler)
-	c.Raft.Rand, c.Raft.Host = p.Rand(), p.Process
+	c.Raft.Rand = p.Rand()
+	c.Host, c.Raft.Host = p.Process, p.Process
 	if p.Process.DetectsRaces() && p.Me%2 == 1 { // the loop takes other paths on a real machine
-		c.Gate, c.Raft.Host = nil, nil
+		c.Host, c.Raft.Host = nil, nil
 	}
 	c.Raft.Join = p.Join
 	c.Raft.Dial = func(id int) *labrpc.ClientEnd { return p.Dial(p.replicas.Servers[id]) }

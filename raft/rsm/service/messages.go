@@ -54,13 +54,14 @@ type Addressee struct {
 	Group   int    // in a sharded store, the gid
 
 	// Within is how long the client will still wait. An overloaded server whose queue is too long
-	// for that refuses a write with rsm.ErrBusy.
+	// for that refuses the request with rsm.ErrBusy.
 	Within time.Duration `json:",omitempty"`
 }
 
-// Context returns the context of a request that has just arrived. It never ends: a late answer is
-// harmless, and the two clocks may differ. It tells [rsm.Server] and the clients of package clerk
-// how long the request's client will wait, and so does a context that is derived from it.
+// Context returns the context of a request that has just arrived. It never ends: a retry may use a
+// write's late answer, and the two clocks may differ. It tells [rsm.Server] and the clients of
+// package clerk how long the request's client will wait, and so does a context that is derived from
+// it.
 func (to Addressee) Context() context.Context {
 	if to.Within == 0 {
 		return context.Background()

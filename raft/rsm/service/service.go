@@ -79,7 +79,7 @@ func (s *Server[Op, Result]) Write(args *WriteArgs[Op], reply *ResultReply[Resul
 func (s *Server[Op, Result]) Read(args *ReadArgs[Op], reply *ResultReply[Result]) {
 	err := s.accept(args.To)
 	if err == nil {
-		err = s.rsm.Read(context.Background(), func() { reply.Result = s.machine.Read(args.Op) })
+		err = s.rsm.Read(args.To.Context(), func() { reply.Result = s.machine.Read(args.Op) })
 	}
 	s.complete(reply, err)
 }
@@ -100,7 +100,7 @@ func (s *Server[Op, Result]) accept(to Addressee) error {
 	}
 	own := s.Raft().Identity().Cluster
 	if own == 0 { // the first commit fixes the cluster's ID, and a read waits for a commit
-		if err := s.rsm.Read(context.Background(), func() {}); err != nil {
+		if err := s.rsm.Read(to.Context(), func() {}); err != nil {
 			return err
 		}
 		own = s.Raft().Identity().Cluster

@@ -11,7 +11,7 @@ import (
 var suite = rsmtest.Suite(rsmtest.Implementation{
 	Make: func(p rsmtest.Peer, sm rsmtest.StateMachine) rsmtest.RSM {
 		return rsm.MakeRSM(p.Ends, p.Me, p.Persister, p.MaxRaftState, sm, p.Simulated,
-			p.CheckCapture, p.DrawLimits(withDefaultLimits...))
+			p.DrawLimits(withDefaultLimits...))
 	},
 }, labtest.Strict(), labtest.Tiered(), labtest.Can(labtest.Machines, rsmtest.Stops))
 

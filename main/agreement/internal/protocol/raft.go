@@ -32,8 +32,7 @@ func bootRaft(w *sim.World, n int) Cluster {
 				raft.NewCoursePersister(rafttest.NewStorage(p.Open())), -1,
 				func(cfg *rsm.Config) {
 					cfg.Rand, cfg.Logger = p.Rand("rsm"), slog.New(slog.DiscardHandler)
-					cfg.Gate = func() { p.GateOf("service") }
-					cfg.Raft.Rand, cfg.Raft.Host = p.Rand("raft"), p
+					cfg.Host, cfg.Raft.Rand = p, p.Rand("raft")
 					cfg.Raft.Observe = observe(p)
 				})
 			p.Serve(server, server.Raft())

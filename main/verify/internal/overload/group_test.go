@@ -46,10 +46,7 @@ func newGroup(w *sim.World, name string, start func(*sim.Process, rsm.Config) *r
 			g.rafts[i] = start(p, rsm.Config{
 				Servers: g.ends(p.Name()), Me: i, Persister: raft.NewPersister(&g.disks[i]),
 				MaxRaftState: maxLog, Rand: p.Rand("rsm"), Logger: quiet,
-				Gate: func() {
-					time.Sleep(time.Duration(g.applying[i].Load()))
-					p.GateOf("service")
-				},
+				Host: slowHost{p, &g.applying[i]},
 				Raft: raft.Config{Rand: p.Rand("raft"), Host: p, Logger: quiet,
 					MaxBacklogBytes: maxBacklog},
 			})
@@ -62,6 +59,17 @@ func newGroup(w *sim.World, name string, start func(*sim.Process, rsm.Config) *r
 	w.Sleep(2 * time.Second)
 	g.leader = g.rafts[0].Status().Leader
 	return g
+}
+
+// A slowHost makes a service take some time for each entry.
+type slowHost struct {
+	*sim.Process
+	applying *atomic.Int64
+}
+
+func (h slowHost) GateOf(name string) {
+	time.Sleep(time.Duration(h.applying.Load()))
+	h.Process.GateOf(name)
 }
 
 func (g *group) ends(from string) (ends []*labrpc.ClientEnd) {

@@ -56,7 +56,7 @@ func overloadRaft(w *sim.World) {
 				case <-rf.Done():
 					return
 				case m := <-applyCh:
-					c.Gate()
+					c.Host.GateOf("service")
 					command, _ := m.Command.(raft.Raw)
 					if done, ok := waiting.LoadAndDelete(string(command)); ok {
 						g.done.Add(1)

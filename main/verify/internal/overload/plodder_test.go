@@ -22,21 +22,35 @@ import (
 // A plodder is a state machine that takes its time. It counts the writes, and keeps no values.
 type plodder struct {
 	N     int
-	apply time.Duration
+	usual time.Duration // for an operation
 }
 
-// free is the one value that takes no time.
-const free = "free"
+// The operations that don't take the usual time. One heavy and nine light ones do on average.
+const free, light, heavy = "free", "light", "heavy"
 
-func (p *plodder) Apply(value string) int {
-	if value != free {
-		time.Sleep(p.apply)
+func (p *plodder) work(op string) {
+	switch op {
+	case free:
+	case light:
+		time.Sleep(p.usual / 10)
+	case heavy:
+		time.Sleep(p.usual * 91 / 10)
+	default:
+		time.Sleep(p.usual)
 	}
+}
+
+func (p *plodder) Apply(op string) int {
+	p.work(op)
 	p.N++
 	return p.N
 }
 
-func (p *plodder) Read(string) int               { return p.N }
+func (p *plodder) Read(op string) int {
+	p.work(op)
+	return p.N
+}
+
 func (p *plodder) Restore(snapshot []byte) error { return json.Unmarshal(snapshot, p) }
 func (p *plodder) Capture() func() ([]byte, error) {
 	now := *p
@@ -56,14 +70,14 @@ func dialPlodders(net *labrpc.Network, from string) (ends []*labrpc.ClientEnd) {
 }
 
 // startPlodders starts the replicas, which draw the same random numbers in every run.
-func startPlodders(t *testing.T, net *labrpc.Network, b bottleneck) {
+func startPlodders(t *testing.T, net *labrpc.Network, b bottleneck, forwardReads bool) {
 	var peers []*raft.Raft
 	for me, name := range plodders {
 		seeded := func() *rand.Rand { return rand.New(rand.NewPCG(uint64(me), 0)) }
-		server := &Plodder{service.Start(&plodder{apply: b.apply}, rsm.Config{
+		server := &Plodder{service.Start(&plodder{usual: b.apply}, rsm.Config{
 			Servers: dialPlodders(net, name), Me: me, MaxRaftState: miB,
 			Persister: raft.NewPersister(&disk{byteTime: b.byteTime}),
-			Rand:      seeded(), Raft: raft.Config{Rand: seeded()},
+			Rand:      seeded(), Raft: raft.Config{Rand: seeded(), ForwardReads: forwardReads},
 		})}
 		t.Cleanup(server.Kill)
 		serve(net, name, server, server.Raft())
@@ -91,24 +105,30 @@ func electSecond(t *testing.T, peers []*raft.Raft) {
 	}
 }
 
-// A writer is a client of the plodders.
-type writer struct {
+// A caller is a client of the plodders.
+type caller struct {
 	*clerk.Client[string, int]
 	ctx context.Context
 }
 
-func newWriter(t *testing.T, net *labrpc.Network, name string) writer {
-	return writer{clerk.NewClient[string, int]("Plodder", dialPlodders(net, name)), t.Context()}
+func newCaller(t *testing.T, net *labrpc.Network, name string) caller {
+	return caller{clerk.NewClient[string, int]("Plodder", dialPlodders(net, name)), t.Context()}
 }
 
-// write reports whether a write was answered in time. A timeout of 0 is none.
-func (w writer) write(value string, timeout time.Duration) bool {
-	ctx := w.ctx
+func (c caller) write(op string, timeout time.Duration) bool { return c.do(false, op, timeout) }
+
+// do reports whether a read or a write was answered in time. A timeout of 0 is none.
+func (c caller) do(read bool, op string, timeout time.Duration) bool {
+	ctx := c.ctx
 	if timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
 	}
-	_, err := w.Write(ctx, value)
+	send := c.Write
+	if read {
+		send = c.Read
+	}
+	_, err := send(ctx, op)
 	return err == nil
 }
