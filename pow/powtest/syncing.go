@@ -5,6 +5,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/consensus"
@@ -255,7 +256,7 @@ func thinLink(n *network) {
 	n.Net().SetDefault(labrpc.Conditions{Delay: labrpc.Constant(10 * time.Millisecond),
 		Bandwidth: n.Params.MaxBlockBytes / 15})
 	peer.announce(big)
-	n.reaches(3*time.Minute, f.chain.Height(), 0, 1)
+	n.reaches(25*time.Second, f.chain.Height(), 0, 1) // the first copy counts, though it is late
 	n.AtLeast(countStalled, 1)
 }
 
@@ -294,6 +295,7 @@ func farPeers(n *network) {
 			n.names[0])
 	}
 
+	n.nodes[0].Crash(disk.Keep) // so that only the new node asks the liar
 	line = append(line, f.grow(f.chain.Tip(), 1)...)
 	liar.ignore(func(what requestKind, _ int) bool { return what == requestBlocks })
 	liar.serve(line...)
@@ -302,5 +304,6 @@ func farPeers(n *network) {
 	peer.serve(line...)
 	peer.announce(line[blocks], 1)
 	n.reaches(time.Second, blocks+1, 1)
+	n.nodes[0].Start()
 	n.AtLeast(countStalled, 2)
 }
