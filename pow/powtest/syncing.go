@@ -154,7 +154,11 @@ func lostHeaders(n *network) {
 	peer.announce(line[59])
 	n.reaches(n.settleBound(), 60, 0)
 
-	overtaken.ignore(nil)
+	overtaken.mu.Lock()
+	overtaken.deaf = nil
+	tip := line[59].Header.Append(nil) // as from a real node, whose replies end in a known header
+	overtaken.tricks = func(*pow.GetHeadersArgs) ([]byte, bool) { return tip, true }
+	overtaken.mu.Unlock()
 	n.Sleep(time.Minute) // in which the node must not ask for the same headers again and again
 	n.AtLeast(countStalled, 2)
 	n.expectNoBans("peer")
