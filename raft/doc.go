@@ -35,7 +35,7 @@
 // extended. This package connects it to goroutines, time, disks and the network:
 //
 //	raft.go       the course's API: Make, Start, Kill
-//	mailbox.go    the queue of events, and the callers that wait for their results
+//	mailbox.go    the events, and the callers that wait for their results
 //	loop.go       the driver: step, write, send, apply
 //	rpc.go        requests to and from other peers
 //	apply.go      delivery on applyCh

@@ -80,7 +80,8 @@ func (h *byHand) do(inputs ...any) (waiters []*waiter) {
 	synctest.Wait()
 	batch := h.posted()
 	for _, in := range inputs {
-		w := h.rf.mailbox.newWaiter()
+		w := newWaiter()
+		w.loan.period = h.rf.period.Load()
 		waiters, batch = append(waiters, w), append(batch, event{in, w})
 	}
 	_, goesOn := h.turn(h.now, batch)
@@ -224,8 +225,10 @@ func TestLeaderWaitsForItsDiskOnlyOnceNothingElseGoesOn(t *testing.T) {
 	}
 }
 
-// newWaiter returns a waiter whose period never ends. A second answer panics.
-func newWaiter() *waiter { return &waiter{done: make(chan struct{}), period: context.Background()} }
+// newWaiter returns a waiter that no period wakes. A second answer blocks, and fails the test.
+func newWaiter() *waiter { return &waiter{wake: make(chan bool, 1)} }
+
+func (w *waiter) answered() bool { return len(w.wake) > 0 }
 
 func TestPausedMachineHasNoHungDisk(t *testing.T) {
 	withHand(t, &memory{}, func(h *byHand) {
@@ -568,13 +571,13 @@ func TestEachEventStepsTheNodeAtOnce(t *testing.T) {
 		} {
 			for _, ended := range []bool{true, false} {
 				before, w := *h.node, newWaiter()
-				if ended {
-					period, end := context.WithCancel(w.period)
-					end()
-					w.period = period
+				if w.loan.period = new(period); ended {
+					w.loan.period.end()
 				}
 				h.now++
-				h.step(event{in, w})
+				if handled := h.extra.step(event{in, w}); !handled {
+					h.step(event{in, w})
+				}
 				require.Equal(t, ended, reflect.DeepEqual(before, *h.node), "%T", in)
 			}
 		}

@@ -68,6 +68,9 @@ func (x *extraDriver) step(e event) (handled bool) {
 	if x.err != nil || x.headers.Err() != nil {
 		return true
 	}
+	if e.waiter != nil && e.waiter.loan.hasEnded() {
+		return true
+	}
 	switch in := e.input.(type) {
 	case consensus.Receive:
 		return !x.headers.admitRequest(in, e.waiter)
@@ -75,9 +78,7 @@ func (x *extraDriver) step(e event) (handled bool) {
 		return !x.headers.admitResponse(in)
 	case consensus.Propose:
 		return x.admission.queueIfOverloaded(proposal{in, e.waiter})
-	case consensus.Tick:
-		x.observer.cause.ticked = true
-		x.admission.admitQueued()
+	case consensus.Compact:
 		return false
 
 	case consensus.Read:
@@ -98,20 +99,19 @@ func (x *extraDriver) step(e event) (handled bool) {
 		x.spools.loadEnded(in)
 	case *backgroundWrite:
 		x.disk.backgroundWriteEnded(in)
-	default:
-		return false
+	case consensus.Event: // CancelChange and Alive, for which nobody waits
+		x.d.node.Step(x.d.now, in)
 	}
 	return true
 }
 
 // afterStep comes after the last event of a batch. It returns an error if the peer must stop.
-func (x *extraDriver) afterStep() error {
+func (x *extraDriver) afterStep(ticked bool) error {
 	if x.err != nil {
 		return x.err
 	}
-	if !x.observer.cause.ticked {
-		x.admission.admitQueued()
-	}
+	x.observer.cause.ticked = ticked
+	x.admission.admitQueued()
 	x.admission.resumeIntake()
 	return x.markIfLost(x.headers.Err())
 }

@@ -140,17 +140,14 @@ func (c *changes) startTransfer(t consensus.Transfer, w *waiter) {
 
 // sendTimeoutNow sends the requests of a transfer, and takes them out of out.
 func (c *changes) sendTimeoutNow(out *consensus.Output) {
-	rf, others := c.d.rf, out.Messages[:0]
-	for _, m := range out.Messages {
-		if _, ok := m.Msg.(*consensus.TimeoutNowArgs); ok {
+	rf := c.d.rf
+	out.Messages = slices.DeleteFunc(out.Messages, func(m consensus.Send) (sent bool) {
+		if _, sent = m.Msg.(*consensus.TimeoutNowArgs); sent {
 			reply := new(consensus.TimeoutNowReply)
 			call(rf, rf.clientEnd(m.To), m.To, "Raft.TimeoutNow", m.Msg, reply)
-		} else {
-			others = append(others, m)
 		}
-	}
-	clear(out.Messages[len(others):])
-	out.Messages = others
+		return sent
+	})
 }
 
 // answer answers the callers whose changes or transfer have ended.

@@ -26,14 +26,14 @@ func (rf *Raft) NextRaw() (msg ApplyMsg, raw Raw, ok bool) {
 	if ap == nil || rf.stopping() {
 		return ApplyMsg{}, nil, false
 	}
-	if ap.Snapshot == nil {
-		raw = rawOf(ap.Entries.First())
+	if ap.Snapshot != nil {
+		return a.popSnapshot(ap), nil, true
 	}
-	if raw == nil {
-		msg, ok = a.next()
+	index, e := a.popEntry(ap)
+	if raw = rawOf(e); raw == nil {
+		msg, ok = a.commandMsg(index, e)
 		return msg, nil, ok
 	}
-	index, _ := a.popEntry(ap)
 	rf.noteApplied()
 	return ApplyMsg{CommandValid: true, CommandIndex: index}, raw, true
 }

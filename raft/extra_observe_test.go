@@ -101,7 +101,7 @@ func TestTransitionOfInstalledSnapshot(t *testing.T) {
 	ask := func(msg consensus.Message) {
 		w := d.postWithWaiter(consensus.Receive{From: 1, Msg: msg})
 		require.True(t, d.once())
-		<-w.done
+		<-w.wake
 	}
 	entries := make([]consensus.Entry, 5)
 	for i := range entries {

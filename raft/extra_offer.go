@@ -74,7 +74,7 @@ type backlog struct {
 	awaited     atomic.Bool  // the driver waits for the applier's bytes to fall
 }
 
-// noteApplied is called for each message that leaves the applier. It wakes the driver if commands
+// noteApplied is called for each entry that leaves the applier. It wakes the driver if commands
 // wait for that room.
 func (rf *Raft) noteApplied() {
 	if rf.backlog.awaited.Load() && rf.backlog.awaited.Swap(false) {

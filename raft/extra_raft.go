@@ -14,8 +14,7 @@ type extraRaft struct {
 	spooler    Spooler // the storage, if it is a Spooler; otherwise nil
 	openFailed bool    // Make could not open the disk; immutable afterwards
 
-	endPeriod context.CancelCauseFunc // of the mailbox; belongs to the driver and its watchdog
-
+	period       atomic.Pointer[period] // the latest
 	intake       intake
 	backlog      backlog
 	dialed       sync.Map      // the ends of servers beyond peers, by ID
@@ -31,16 +30,17 @@ type extraRaft struct {
 func (rf *Raft) extend(config Config, persister *Persister) {
 	rf.config, rf.members = config, &consensus.Configuration{}
 	rf.spooler, _ = persister.disk.(Spooler)
+	rf.applier.ownsSnapshots = rf.spooler != nil
 	rf.mailbox.WatchArrivals(rf.intake.count)
 	rf.beginPeriod()
-	context.AfterFunc(rf.running, rf.intake.stop)
+	context.AfterFunc(rf.running, func() { // releases the callers of a peer that has stopped
+		rf.intake.stop()
+		rf.period.Load().end()
+	})
 }
 
 // notify adds an event for whose result nobody waits. Unlike post, it never runs the driver.
 func (rf *Raft) notify(input any) { rf.mailbox.Post(event{input: input}) }
-
-// unavailable returns an error if the peer has stopped, or its disk hangs.
-func (rf *Raft) unavailable() error { return rf.refusal(*rf.mailbox.period.Load()) }
 
 // KillWithError is like Kill, for a service that can't go on. [Raft.Err] then returns the reason,
 // unless the peer had stopped before.

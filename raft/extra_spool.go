@@ -159,7 +159,7 @@ func (rf *Raft) save(in *consensus.Incoming) {
 func (sp *spools) deferRequests(requests []consensus.Receive) {
 	for _, r := range requests {
 		request := &sp.d.requests[r.Ref-1]
-		earlier := cmp.Or(sp.deferred.waiter, sp.d.rf.mailbox.newWaiter())
+		earlier := cmp.Or(sp.deferred.waiter, &waiter{wake: make(chan bool, 1)})
 		sp.deferred, request.waiter = *request, earlier
 	}
 }
@@ -169,7 +169,9 @@ func (sp *spools) saveEnded() {
 	request := sp.deferred
 	sp.saving, sp.deferred = false, event{}
 	if request.waiter != nil {
-		sp.d.step(request)
+		if handled := sp.d.extra.step(request); !handled {
+			sp.d.step(request)
+		}
 	}
 }
 

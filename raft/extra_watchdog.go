@@ -1,7 +1,6 @@
 package raft
 
 import (
-	"context"
 	"fmt"
 	"time"
 
@@ -50,13 +49,6 @@ func (w *watchdog) stop(d *driver) {
 	}
 }
 
-// beginPeriod begins a period of the mailbox that suspend can end.
-func (rf *Raft) beginPeriod() {
-	period, end := context.WithCancelCause(rf.running)
-	rf.endPeriod = end
-	rf.mailbox.period.Store(&period)
-}
-
 func (rf *Raft) suspend() {
 	rf.intake.close()
 	rf.mu.Lock()
@@ -70,5 +62,5 @@ func (rf *Raft) suspend() {
 	if before.Role == Leader && rf.config.ObserveRole != nil {
 		rf.config.ObserveRole(before.Term, false)
 	}
-	rf.endPeriod(ErrDiskHung)
+	rf.period.Load().end()
 }

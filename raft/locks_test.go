@@ -37,7 +37,14 @@ func TestKilledPeerStaysKilled(t *testing.T) {
 	require.Equal(t, -1, d.rf.Status().Leader)
 	d.rf.beginPeriod()
 	require.ErrorIs(t, d.rf.unavailable(), ErrKilled)
-	require.True(t, d.rf.mailbox.newWaiter().wasRefused())
+	require.Nil(t, d.rf.period.Load().lend())
+}
+
+func TestWaiterLentAtTheEndOfAPeriodIsWoken(t *testing.T) {
+	var w *waiter
+	p := new(period)
+	locktest.Interrupt(&p.mu, p.end, func() { w = p.lend() })
+	require.True(t, w == nil || len(w.wake) == 1)
 }
 
 func TestMembersComeWithTheirIndex(t *testing.T) {
