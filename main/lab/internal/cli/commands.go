@@ -208,6 +208,10 @@ var subcommands = []*subcommand{
 				args: "protocol DIRECTORY",
 				doc:  "begin a protocol of your own, with a test under faults",
 			},
+			{
+				args: "service DIRECTORY",
+				doc:  "begin a replicated service: a machine, its test and its command",
+			},
 		},
 	},
 	{

@@ -53,7 +53,7 @@ func defineGrade(flags *flag.FlagSet) action {
 			return fmt.Errorf("grade: %w", err)
 		}
 		if c.codePath != "" && !c.forGradescope() && inProtocolModule(c.codePath) {
-			return errors.New("grade: a protocol of your own has no points; lab run tests it")
+			return errors.New("grade: a design of your own has no points; lab run tests it")
 		}
 		if err := c.policy.validate(flags); err != nil {
 			return err

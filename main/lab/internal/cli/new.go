@@ -86,6 +86,9 @@ func (c *newModuleCommand) createModule(ctx context.Context, lab, dir string) er
 	}
 	c.printModuleContents(lab, dir)
 	c.printFirstCommands(dir)
+	if lab == skeleton.Service {
+		fmt.Fprint(c.out, serviceCommands)
+	}
 	return nil
 }
 
@@ -176,7 +179,7 @@ func (c *newModuleCommand) printCurriculum() {
   8  pow       a proof-of-work ledger
 
 With the course's API of 2022, in place of 2 to 7: raft, kvraft, shardctrler, shardkv.
-For a protocol of your own: protocol.`))
+For a protocol of your own: protocol. For a replicated service of your own: service.`))
 
 	example := "lab new raft1 ../myraft"
 	if c.lang == words.Chinese {
@@ -188,8 +191,11 @@ For a protocol of your own: protocol.`))
 // printModuleContents describes the new module in dir, and lists the parts of its assignment.
 func (c *newModuleCommand) printModuleContents(lab, dir string) {
 	out := c.out
-	if lab == skeleton.Protocol {
+	if skeleton.IsOwnDesign(lab) {
 		introduction := skeleton.Texts.Say(c.lang, "skeleton.protocol")
+		if lab == skeleton.Service {
+			introduction = skeleton.Texts.Say(c.lang, "skeleton.service")
+		}
 		fmt.Fprint(out, skeleton.LibraryNote(c.lang, nil))
 		fmt.Fprintln(out, screen.Wrap(introduction, report.Width, "\n"))
 		return
@@ -215,7 +221,14 @@ func (c *newModuleCommand) printFirstCommands(dir string) {
 	fmt.Fprintf(c.out, "\n    cd %s\n    %s\n", shell.Path(dir), command)
 }
 
-// inProtocolModule reports whether dir is inside a module that "lab new protocol" created.
+// serviceCommands start the servers of a new service, and call them.
+const serviceCommands = `    go build -o service .
+    ./service serve 0 & ./service serve 1 & ./service serve 2 &
+    ./service acquire door ann
+`
+
+// inProtocolModule reports whether dir is inside a module that "lab new protocol" or "lab new
+// service" created.
 func inProtocolModule(dir string) bool {
 	module := course.FindModuleRoot(dir)
 	return module != "" && skeleton.Detect(module) == skeleton.Protocol

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/freeport"
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
 	"6.824/main/lab/internal/learn/skeleton"
@@ -55,6 +56,44 @@ func TestNewModuleMoves(t *testing.T) {
 		require.Equal(t, command.Failure, status, out+errOut)
 		require.Contains(t, out, want)
 	}
+}
+
+func TestNewServiceServesAndHasATestThatCanFail(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := filepath.Join(t.TempDir(), "my service")
+	onCode(t, command.Success, "", "new", "service", dir, "-lang", "zh")
+	onCode(t, command.Success, "", "new", "-update", dir)
+	code := readFile(t, dir, "machine.go")
+	require.Contains(t, code, "状态机")
+	status, out, errOut := labIn(t, t.Context(), dir, "run")
+	require.Equal(t, command.Success, status, out+errOut)
+
+	addr, err := freeport.Addr()
+	require.NoError(t, err)
+	build := exec.Command("go", "build", "-mod=readonly", "-o", "service.exe")
+	build.Dir = dir
+	require.NoError(t, build.Run())
+	service := func(args ...string) *exec.Cmd {
+		cmd := exec.CommandContext(t.Context(), filepath.Join(dir, "service.exe"),
+			append([]string{"-servers", addr}, args...)...)
+		cmd.Dir = dir
+		return cmd
+	}
+	for _, call := range [][]string{{"acquire", "door", "ann"}, {"owner", "door"}} {
+		server := service("serve", "0")
+		require.NoError(t, server.Start())
+		output, err := service(call...).CombinedOutput()
+		require.NoError(t, err, "%s", output)
+		require.Equal(t, "door belongs to ann\n", string(output))
+		require.NoError(t, server.Process.Kill())
+		require.Error(t, server.Wait())
+	}
+
+	wrong := strings.Replace(code, "owner != op.Owner:", `op.Kind == "release":`, 1)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "machine.go"), []byte(wrong), 0o644))
+	status, out, errOut = labIn(t, t.Context(), dir, "run")
+	require.Equal(t, command.Failure, status, out+errOut)
+	require.Contains(t, out, "both hold the lock")
 }
 
 func TestNewProtocolIsRedUntilItsNodesAgree(t *testing.T) {

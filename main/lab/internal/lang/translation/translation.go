@@ -36,6 +36,7 @@ var Documents = []string{
 	"main/lab/internal/learn/skeleton/labs/*/README.md.txt",
 	"main/lab/internal/learn/skeleton/labs/*/*" + CodeExt,
 	"main/lab/internal/learn/skeleton/protocol/*" + CodeExt,
+	"main/lab/internal/learn/skeleton/service/*" + CodeExt,
 	"main/lab/internal/learn/handout/README.md.txt",
 }
 

@@ -24,6 +24,9 @@ var hintFiles = []string{hints.File, translation.ChineseName(hints.File)}
 // libraryForLab returns the library for lab: the files from the source tree at root that a student
 // needs, without the solution. If root is already the library for lab, it is copied unchanged.
 func libraryForLab(ctx context.Context, root, lab string) (bundle.Files, error) {
+	if lab == skeleton.Service {
+		lab = skeleton.Protocol // both get the whole library
+	}
 	if err := home.RequireLab(root, lab); err != nil {
 		return nil, err
 	}

@@ -19,15 +19,22 @@ import (
 // files has one directory per lab, below labs. The names of a lab's files have the extra suffix
 // .txt, so that the go command does not compile them as part of this module.
 //
-//go:embed labs protocol failures*.md skeleton.words
+//go:embed labs protocol service failures*.md skeleton.words
 var files embed.FS
 
 // Protocol is the name of the skeleton for a protocol of the user's own design. It can be used in
 // place of a lab's name. This skeleton has a test but no assignment.
 const Protocol = "protocol"
 
+// Service is the name of the skeleton for a replicated service of the user's own design. Its
+// module is that of a [Protocol] with other code, so [Detect] does not tell the two apart.
+const Service = "service"
+
+// IsOwnDesign reports whether a skeleton is for the user's own design, and so is not a lab.
+func IsOwnDesign(name string) bool { return name == Protocol || name == Service }
+
 // Choices returns the names of all skeletons that the command "lab new" offers.
-func Choices() []string { return append(Labs(), Protocol) }
+func Choices() []string { return append(Labs(), Protocol, Service) }
 
 // Labs returns the sorted names of the labs that have a skeleton.
 func Labs() []string {
@@ -71,8 +78,8 @@ func Code(lab string) string {
 // generated file names_test.go.
 func readCodeFiles(lab string, lang words.Language) (map[string][]byte, error) {
 	dir := path.Join("labs", lab)
-	if lab == Protocol {
-		dir = Protocol
+	if IsOwnDesign(lab) {
+		dir = lab
 	}
 	sources, err := fs.Glob(files, path.Join(dir, "*.txt"))
 	if err != nil {
@@ -94,7 +101,7 @@ func readCodeFiles(lab string, lang words.Language) (map[string][]byte, error) {
 		}
 		contents[name] = []byte(Renumber(lab, string(text)))
 	}
-	if lab == Protocol {
+	if IsOwnDesign(lab) {
 		return contents, nil
 	}
 

@@ -45,7 +45,7 @@ func WriteIn(lang words.Language, lab, dir, libraryDir string, solvedLabs ...str
 	if lang == words.Chinese {
 		contents[LanguageFile] = []byte(lang + "\n")
 	}
-	if lab != Protocol { // the skeleton for a user's own protocol has no assignment
+	if !IsOwnDesign(lab) { // only a lab has an assignment
 		if err := addReadmes(contents, lab, libraryDir, lang, solvedLabs); err != nil {
 			return err
 		}

@@ -236,6 +236,8 @@
     - {command: lab new protocol, append: ../first}
     - {command: lab new protocol DIR, replace: [DIR, ../second]}
     - lab new protocol ../mine
+    - {command: lab new service, append: ../third}
+    - lab new service ../mylocks
 
 - name: own-module
   steps:
