@@ -137,7 +137,8 @@ func (m mount) Rename(from, to string) error {
 // rot may flip a bit of a work file that has just got its name.
 func (m mount) rot(name string) {
 	f, r := m.folder[name], m.Rand("rot")
-	if m.owner.rotsLeft == 0 || len(f.contents) == 0 || r.IntN(2) == 0 {
+	isSmall := len(f.contents) < 64<<10
+	if m.owner.rotsLeft == 0 || len(f.contents) == 0 || isSmall && r.IntN(2) == 0 {
 		return
 	}
 	m.owner.rotsLeft--

@@ -80,6 +80,7 @@ type swarmJob struct {
 	panicsLeft, hangsLeft int
 	rotsLeft              int             // how many more work files get a wrong bit
 	panicked              map[string]bool // the records at which Flaky has panicked
+	hangsAt               map[string]bool // the records at which it hangs again
 	opens                 int             // of input files
 	diskErrors            atomic.Int64
 
@@ -95,7 +96,7 @@ func drawJob(w *sim.World, name string) *swarmJob {
 	r := w.Rand(name)
 	coin := func() bool { return r.IntN(2) == 0 }
 	j := &swarmJob{texts: map[string]string{}, panicked: map[string]bool{},
-		interrupted: map[string]int{}, hangsLeft: r.IntN(3)}
+		hangsAt: map[string]bool{}, interrupted: map[string]int{}, hangsLeft: r.IntN(3)}
 	j.jobSettings = jobSettings{
 		Name: name, Reduces: w.Size("reduces of "+name, oneOf(r, 1, 1, 2, 2, 3, 3, 5, 70)),
 		MaxFailures: oneOf(r, 1, 1, 2, 3), Journal: r.IntN(3) > 0, Skip: coin(),
@@ -111,7 +112,9 @@ func drawJob(w *sim.World, name string) *swarmJob {
 	extremes := w.Rand("extremes of " + name)
 	j.HangTime = oneOf(extremes, 20*time.Second, 5*time.Minute, 0, 0)
 	j.FlakyOdds, j.LongOdds = oneOf(extremes, 1, 6, 6), oneOf(extremes, 5, 150, 150, 150, 150)
-	j.rotsLeft = oneOf(extremes, 0, 0, 1, 4)
+	if j.rotsLeft = oneOf(extremes, 0, 0, 1, 4); j.LongOdds < 150 {
+		j.rotsLeft = 8 // large files rot more
+	}
 	j.panicsLeft = j.MaxFailures - 1
 	switch {
 	case j.doomed():

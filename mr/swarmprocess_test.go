@@ -148,7 +148,7 @@ func (s *swarm) call(p *sim.Process, j *swarmJob, function, record string) bool 
 		return false
 	case bad:
 		panic(unskipped)
-	case function != j.Flaky || r.IntN(j.FlakyOdds) > 0:
+	case function != j.Flaky || r.IntN(j.FlakyOdds) > 0 && !j.hangsAt[record]:
 		return true
 	case j.panicsLeft > 0 && !j.panicked[record]: // a second panic would have the record skipped
 		j.panicsLeft--
@@ -162,7 +162,7 @@ func (s *swarm) call(p *sim.Process, j *swarmJob, function, record string) bool 
 		s.hang(p, time.After(sim.LogUniform(r, time.Second, j.HangTime)))
 	case j.hangsLeft > 0 && s.hungWorkers()+1 < len(s.workers): // somebody must do the work
 		j.hangsLeft--
-		s.hung[p] = true
+		s.hung[p], j.hangsAt[record] = true, true
 		s.hang(p, nil)
 	}
 	return true
