@@ -76,6 +76,23 @@ func Checked(p *consensus.Params, b *Block) *CheckedBlock {
 	return k
 }
 
+// DecodeChecked decodes a block that takes up all of b, as [DecodeBlock] does, and checks it. The
+// error means that b is no block; if the block is invalid, [Chain.AddChecked] returns the reason.
+// b must not change afterwards.
+func DecodeChecked(p *consensus.Params, b []byte) (*CheckedBlock, error) {
+	if len(b) > p.MaxBlockBytes {
+		return nil, consensus.Broken(ErrBlockSize, "%d bytes, at most %d are allowed", len(b),
+			p.MaxBlockBytes)
+	}
+	block, err := DecodeBlock(b)
+	if err != nil {
+		return nil, err
+	}
+	k := Checked(p, block)
+	k.raw = b
+	return k, nil
+}
+
 // Hash returns the block's hash.
 func (k *CheckedBlock) Hash() consensus.Hash { return k.block.Hash() }
 

@@ -119,23 +119,6 @@ func DecodeBlock(b []byte) (*Block, error) {
 	return block, nil
 }
 
-// DecodeChecked decodes a block that takes up all of b, as [DecodeBlock] does, and checks it. The
-// error means that b is no block; if the block is invalid, [Chain.AddChecked] returns the reason.
-// b must not change afterwards.
-func DecodeChecked(p *consensus.Params, b []byte) (*CheckedBlock, error) {
-	if len(b) > p.MaxBlockBytes {
-		return nil, consensus.Broken(ErrBlockSize, "%d bytes, at most %d are allowed", len(b),
-			p.MaxBlockBytes)
-	}
-	block, err := DecodeBlock(b)
-	if err != nil {
-		return nil, err
-	}
-	k := Checked(p, block)
-	k.raw = b
-	return k, nil
-}
-
 // DecodeTx decodes a transaction that takes up all of b. Only the canonical encoding is accepted;
 // anything else is [ErrDecode]. It checks no rules: see [CheckTx]. The result shares no memory
 // with b.
