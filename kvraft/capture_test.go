@@ -11,6 +11,10 @@ import (
 	"6.824/raft/rsm/service"
 )
 
+func init() { suite.Add(kvraft.CaptureScenario) }
+
+func TestCapture(t *testing.T) { suite.Test(t) }
+
 // StartKVServer streams its snapshots. Other services on a store.Map use its Capture.
 func TestMapWithoutStreaming(t *testing.T) {
 	testSnapshots(t, func(p kvtest.Peer, c rsm.Config) *kvraft.KVServer {

@@ -10,14 +10,20 @@ import (
 )
 
 func TestReplicasAgree(t *testing.T) {
-	newMap := func() streamed { return streamed{&store.Map{}} }
-	rsmtest.TestMachine(t, newMap, func(r *rand.Rand) (op store.Op, read bool) {
-		kinds := []store.Kind{store.Put, store.PutIf, store.Append, store.Delete, store.Get}
-		if r.IntN(6) == 0 {
-			return store.Op{Kind: store.Scan, From: fmt.Sprint(r.IntN(20)), Limit: 4}, true
-		}
-		op = store.Op{Kind: kinds[r.IntN(len(kinds))], Key: fmt.Sprint(r.IntN(20)),
-			Value: fmt.Sprint(r.IntN(100)), Version: r.Int64N(3) - 1}
-		return op, op.Kind == store.Get
-	})
+	rsmtest.TestMachine(t, newMap, drawOp)
+}
+
+// CaptureScenario is for the suite, whose package can't name the machine.
+var CaptureScenario = rsmtest.CaptureScenario(newMap, drawOp)
+
+func newMap() streamed { return streamed{&store.Map{}} }
+
+func drawOp(r *rand.Rand) (op store.Op, read bool) {
+	kinds := []store.Kind{store.Put, store.PutIf, store.Append, store.Delete, store.Get}
+	if r.IntN(6) == 0 {
+		return store.Op{Kind: store.Scan, From: fmt.Sprint(r.IntN(20)), Limit: 4}, true
+	}
+	op = store.Op{Kind: kinds[r.IntN(len(kinds))], Key: fmt.Sprint(r.IntN(20)),
+		Value: fmt.Sprint(r.IntN(100)), Version: r.Int64N(3) - 1}
+	return op, op.Kind == store.Get
 }

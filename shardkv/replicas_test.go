@@ -28,28 +28,34 @@ func (m leaderless) Apply(o op) result {
 func (m leaderless) Read(o op) result { return m.read(o.Op) }
 
 func TestReplicasAgree(t *testing.T) {
+	rsmtest.TestMachine(t, newGroup, drawOp)
+}
+
+// CaptureScenario is for the suite, whose package can't name the machine.
+var CaptureScenario = rsmtest.CaptureScenario(newGroup, drawOp)
+
+func newGroup() leaderless { return leaderless{machineOf(1)} }
+
+func drawOp(r *rand.Rand) (o op, read bool) {
 	const shards = 2
-	newGroup := func() leaderless { return leaderless{machineOf(1)} }
-	rsmtest.TestMachine(t, newGroup, func(r *rand.Rand) (o op, read bool) {
-		kinds := []kind{open, write, write, write, write, configure, install, forget}
-		o = op{Kind: kinds[r.IntN(len(kinds))], Shard: r.IntN(shards), Ctrler: 1}
-		key, value := fmt.Sprint(keyOf(o.Shard), r.IntN(2)), fmt.Sprint(r.IntN(100))
-		switch o.Kind {
-		case write:
-			o.Request.Seq = r.Int64N(3)
-			o.Op = store.Op{Kind: store.Append, Key: key, Value: value}
-			if r.IntN(2) == 0 {
-				return op{Op: store.Op{Kind: store.Get, Key: key}}, true
-			}
-		case configure:
-			for i := range shards {
-				o.Config.Shards[i] = []int{1, 1, 2, 0}[r.IntN(4)]
-			}
-		case install:
-			o.Origin = origin{2, 1}
-			o.Piece = piece{To: cursor{End: true},
-				Pairs: []store.Pair{{Key: key, Value: value, Version: 1}}}
+	kinds := []kind{open, write, write, write, write, configure, install, forget}
+	o = op{Kind: kinds[r.IntN(len(kinds))], Shard: r.IntN(shards), Ctrler: 1}
+	key, value := fmt.Sprint(keyOf(o.Shard), r.IntN(2)), fmt.Sprint(r.IntN(100))
+	switch o.Kind {
+	case write:
+		o.Request.Seq = r.Int64N(3)
+		o.Op = store.Op{Kind: store.Append, Key: key, Value: value}
+		if r.IntN(2) == 0 {
+			return op{Op: store.Op{Kind: store.Get, Key: key}}, true
 		}
-		return o, false
-	})
+	case configure:
+		for i := range shards {
+			o.Config.Shards[i] = []int{1, 1, 2, 0}[r.IntN(4)]
+		}
+	case install:
+		o.Origin = origin{2, 1}
+		o.Piece = piece{To: cursor{End: true},
+			Pairs: []store.Pair{{Key: key, Value: value, Version: 1}}}
+	}
+	return o, false
 }

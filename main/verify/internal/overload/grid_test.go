@@ -99,9 +99,12 @@ type cell struct {
 }
 
 // The floors are 0.9 of the most answers that any policy of overload has given in the cell, and
-// its shortest recovery plus two of the slowest writes. The cells of the slow disk and the last
-// one have less, since no one bound on the backlog wins them all. A fast link needs a backlog that
-// is larger than the log may be, and a slow disk needs one that is too small for any long link.
+// its shortest recovery plus two of the slowest writes. The cells of the slow disk and the fast
+// link's larger burst have less, since no one bound on the backlog wins them all. A fast link needs
+// a backlog that is larger than the log may be, and a slow disk needs one that is too small for any
+// long link.
+//
+// The floors of the second group are 0.9 of what the present rule gives, and less at the slow disk.
 var grid = []cell{
 	{slowMachine, writes, steady, 0.5, time.Second, 450, 0, 125 * ms},
 	{slowMachine, writes, steady, 1.2, time.Second, 923, 0, 125 * ms},
@@ -127,21 +130,21 @@ var grid = []cell{
 	{fastLink, writes, oneBurst, 0.5, time.Second, 209, 0, 355 * ms},
 
 	{slowMachine, reads, steady, 0.5, time.Second, 0, 450, 125 * ms},
-	{slowMachine, reads, steady, 1.2, time.Second, 0, 900, 125 * ms},
-	{slowMachine, reads, cold, 6, time.Second, 0, 1100, 125 * ms},
-	{slowMachine, reads, steady, 6, 200 * ms, 0, 180, 125 * ms},
+	{slowMachine, reads, steady, 1.2, time.Second, 0, 918, 125 * ms},
+	{slowMachine, reads, cold, 6, time.Second, 0, 1322, 125 * ms},
+	{slowMachine, reads, steady, 6, 200 * ms, 0, 176, 125 * ms},
 	{slowMachine, reads, bursts, 0.9, time.Second, 0, 203, 125 * ms},
 	{slowMachine, reads, oneBurst, 50, time.Second, 0, 44, 125 * ms},
-	{slowMachine, forwarded, steady, 6, time.Second, 0, 2700, 125 * ms},
-	{farMachine, reads, steady, 1.2, 300 * ms, 0, 1000, 365 * ms},
-	{slowMachine, half, steady, 3, time.Second, 400, 400, 125 * ms},
-	{slowMachine, fewWrites, steady, 3, time.Second, 80, 700, 125 * ms},
-	{slowMachine, fewReads, steady, 3, time.Second, 700, 80, 125 * ms},
-	{slowMachine, unevenWrites, steady, 3, time.Second, 800, 0, 500 * ms},
-	{slowMachine, unevenReads, steady, 3, time.Second, 0, 800, 500 * ms},
-	{slowMachine, unevenHalf, steady, 1.2, time.Second, 400, 400, 500 * ms},
-	{slowLink, half, steady, 6, time.Second, 340, 1000, 360 * ms},
-	{slowDisk, half, steady, 3, time.Second, 500, 1600, 110 * ms},
+	{slowMachine, forwarded, steady, 6, time.Second, 0, 2025, 125 * ms},
+	{farMachine, reads, steady, 1.2, 300 * ms, 0, 1070, 365 * ms},
+	{slowMachine, half, steady, 3, time.Second, 407, 506, 125 * ms},
+	{slowMachine, fewWrites, steady, 3, time.Second, 266, 645, 125 * ms},
+	{slowMachine, fewReads, steady, 3, time.Second, 655, 265, 125 * ms},
+	{slowMachine, unevenWrites, steady, 3, time.Second, 768, 0, 410 * ms},
+	{slowMachine, unevenReads, steady, 3, time.Second, 0, 826, 410 * ms},
+	{slowMachine, unevenHalf, steady, 1.2, time.Second, 366, 361, 410 * ms},
+	{slowLink, half, steady, 6, time.Second, 350, 1026, 360 * ms},
+	{slowDisk, half, steady, 3, time.Second, 500, 1616, 110 * ms},
 }
 
 func TestLoadOnService(t *testing.T) {

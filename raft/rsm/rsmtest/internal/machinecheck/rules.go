@@ -19,6 +19,9 @@ type rule struct {
 // ruleOfChance is the index of the one rule whose outcome may vary from try to try.
 const ruleOfChance = 1
 
+// ruleOfCapture is the index of the rule that [Subject.SearchCapture] tries.
+const ruleOfCapture = 13
+
 // rules has all rules. Each relies on those before it, so the first that a machine breaks names
 // the method at fault. The table calls no function, so that the linker can leave it out of the
 // playground.
@@ -36,7 +39,7 @@ var rules = [...]rule{
 	{try: secondSnapshotIsWhole},
 	{try: snapshotIgnoresClock, pause: day},
 	{try: restoreReplaces, atEachWrite: true},
-	{try: applySparesCapture},
+	ruleOfCapture: {try: applySparesCapture},
 	{try: restoreSparesCapture},
 	{try: invariantsHold},
 	{try: readIgnoresClock, pause: year},

@@ -53,6 +53,16 @@ func (s *Subject) Search(r *rand.Rand, clock Clock) *Mistake {
 	return search.run(firstRuleOfYears, len(rules), trials)
 }
 
+// SearchCapture is Search for one rule: that Apply leaves a captured state alone.
+func (s *Subject) SearchCapture(r *rand.Rand) *Mistake {
+	search := &search{subject: s, rand: r, timing: atOnce}
+	trials, mistake := search.drawTrials(searchTrials)
+	if mistake != nil {
+		return mistake
+	}
+	return search.run(ruleOfCapture, ruleOfCapture+1, trials)
+}
+
 // runOverTime tries the rules on trials within which time passes.
 func (s *search) runOverTime(timeLimit time.Duration) *Mistake {
 	s.timing, s.timeLimit = overTime, timeLimit
