@@ -43,7 +43,12 @@ func (s Service[Op, Result]) Serve(ctx context.Context, machine Machine[Op, Resu
 		return errors.New("the server needs a machine")
 	}
 	logger := s.logger().With("name", serverName(me))
-	if err := s.run(ctx, machine, me, dir, logger); err != nil {
+	err := s.run(ctx, machine, me, dir, logger)
+	if errors.Is(err, raft.ErrLostState) {
+		err = fmt.Errorf("%w (Serve can't replace a server: see Limits in "+
+			"main/docs/reference/replicated.md)", err)
+	}
+	if err != nil {
 		return fmt.Errorf("server %s of %s: %w", serverName(me), s.Name, err)
 	}
 	logger.Info("stopped")

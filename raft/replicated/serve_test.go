@@ -30,9 +30,11 @@ func TestFirstStartWaitsForAllAndLaterOnesForAMajority(t *testing.T) {
 	c.Addrs[2] = freeAddr(t)
 	c.start(0, 2)
 	c.write("d", 4)
+	c.awaitLog("peer=s1 addr=" + c.Addrs[1] + " err=")
+	c.start(1)
 	for _, text := range []string{"msg=started service=tally name=s0 addr=" + c.Addrs[0],
-		"empty=true", "empty=false", `msg="elected leader"`, "msg=stopped",
-		"peer=s1 addr=" + c.Addrs[1] + " err=", `reached a peer" service=tally name=s0 peer=s2`} {
+		"empty=true", "empty=false", `msg="elected leader"`, `msg="new term"`, "msg=stopped",
+		"reached a peer"} {
 		c.awaitLog(text)
 	}
 }
@@ -100,15 +102,13 @@ func TestFoldersOfOthersAreRefusedAndStayUsable(t *testing.T) {
 func TestServerWithoutItsDataDoesNotRejoin(t *testing.T) {
 	t.Parallel()
 	c, other := newCluster(t, 3), newCluster(t, 3)
-	stop := other.start(0, 1, 2)
-	other.write("of another cluster", 18)
-	stop()
-	stop = c.start(0, 2) // without the third, each write is at both
-	stopThird := c.start(1)
-	c.write("abc", 3)
-	stopThird()
-	c.write("d", 4)
-	stop()
+	for _, c := range []*cluster{c, other} {
+		stopTwo, stopThird := c.start(0, 2), c.start(1)
+		c.write("abc", 3)
+		stopThird()
+		c.write("d", 4) // server 2 now has a commit, since it is needed for a majority
+		stopTwo()
+	}
 	c.start(0, 1)
 	c.write("e", 5)
 

@@ -51,17 +51,19 @@ func CheckAddrs(addrs map[string]string) error {
 // grows.
 func Configure(c *rsm.Config, logger *slog.Logger) {
 	c.Logger, c.LogRatio = logger, 0.5
-	led := false
+	lastTerm, led := 0, false
 	c.Raft.ObserveRole = func(term int, leads bool) {
 		switch {
 		case leads:
 			logger.Info("elected leader", "term", term)
 		case led:
 			logger.Info("no longer the leader", "term", term)
-		default:
+		case term > lastTerm:
 			logger.Info("new term", "term", term)
+		default:
+			logger.Info("leader lost, or membership changed", "term", term)
 		}
-		led = leads
+		lastTerm, led = term, leads
 	}
 }
 
