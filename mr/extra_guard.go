@@ -20,7 +20,7 @@ type guard struct {
 	worker  *worker
 	attempt *attempt
 	marker  *marker.Marker // nil unless the attempt is careful
-	emits   int
+	emits   uint
 }
 
 // newGuard returns the guard of an attempt that begins now, and runs until ctx ends.
@@ -43,8 +43,8 @@ func (w *worker) newGuard(ctx context.Context, at *attempt) *guard {
 }
 
 // callMap calls Map for a record, unless the coordinator says to skip it.
-func (g *guard) callMap(r record) error {
-	if g.skips(r.stable) || g.skips(r.running) {
+func (g *guard) callMap(r *record) error {
+	if g.skips(r.stable, r.running) {
 		return nil
 	}
 	return g.use(r.stable, func() error {
@@ -67,13 +67,15 @@ func (g *guard) callReduce(n int64, key string,
 	return value, false, err
 }
 
-// skips reports whether a record is to be left out, and counts it if so.
-func (g *guard) skips(record int64) bool {
-	skip := slices.Contains(g.attempt.order.Skip, record)
-	if skip {
-		g.attempt.task.Count("records skipped", 1)
+// skips reports whether the record with these numbers is to be left out, and counts it if so.
+func (g *guard) skips(numbers ...int64) bool {
+	for _, bad := range g.attempt.order.Skip {
+		if slices.Contains(numbers, bad) {
+			g.attempt.task.Count("records skipped", 1)
+			return true
+		}
 	}
-	return skip
+	return false
 }
 
 // use calls f, which passes a record to Map or Reduce. Records are counted from 0.

@@ -30,11 +30,11 @@ type record struct {
 // recordsPerPiece is the distance between the stable numbers of the pieces' first records.
 const recordsPerPiece = 1 << 40
 
-// readSplit yields the records of a map task's input. It ends after an error, which is errVoid if
-// the attempt has become void.
-func (w *worker) readSplit(at *attempt) iter.Seq2[record, error] {
-	return func(yield func(record, error) bool) {
-		var next record
+// readSplit yields the records of a map task's input, each valid until the next. It ends after an
+// error, which is errVoid if the attempt has become void.
+func (w *worker) readSplit(at *attempt) iter.Seq2[*record, error] {
+	return func(yield func(*record, error) bool) {
+		next := new(record)
 		for i, piece := range at.input {
 			version := new(fingerprint.Fingerprint)
 			if i < len(at.fingerprints) { // a user's own coordinator sends none
@@ -50,7 +50,7 @@ func (w *worker) readSplit(at *attempt) iter.Seq2[record, error] {
 				next.running++
 			}
 			if at.ctx.Err() != nil {
-				yield(record{}, errVoid)
+				yield(nil, errVoid)
 				return
 			}
 		}
