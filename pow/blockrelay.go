@@ -63,7 +63,8 @@ func (n *Node) lacksParent(h *consensus.Header) bool {
 }
 
 // requestBlocks asks p for the next missing blocks of p's chain, if that chain has more work than
-// this node's. So of a rival block with equal work, the node has only the header.
+// this node's. So of a rival block with equal work, the node has only the header. The blocks of the
+// reply go to acceptBlocks, step 5, and then requestBlocksFromAll asks for the next ones.
 func (n *Node) requestBlocks(p *peer) {
 	if p.best == nil || p.best.Failed() || p.best.Work.Cmp(n.chain.Tip().Work) <= 0 {
 		return

@@ -48,9 +48,10 @@
 // The mechanisms that need no node are below internal. The other files extra_*.go are for the
 // node's user and operator: peers, queries, the wallet, and warnings.
 //
-// A peer is heard however long its round trip is. But no peer keeps the node from asking another
-// one for a block for longer than [Limits].RequestTime. So a block may be downloaded from each of
-// the peers whose round trips take over half of that time.
+// A peer is heard however long its round trip is, as long as the transport delivers its replies.
+// But no peer keeps the node from asking another one for a block for longer than
+// [Limits].RequestTime. So a block may be downloaded from each of the peers whose round trips take
+// over half of that time.
 //
 // No honest peer can be framed. Anybody can send a message in a peer's name, so incoming messages
 // never get a peer banned. Only a reply to the node's own request does, because only the peer can

@@ -74,7 +74,9 @@ func (n *Node) onPeerTimer(p *peer) {
 			n.onStall(p, req)
 		}
 	}
-	if p.presync != nil && p.inFlight[headersRequest] == nil { // its last request has stalled
+	postponed := p.presync != nil || p.wantHeaders && p.isFar() // by a stall
+	if postponed && p.inFlight[headersRequest] == nil {
+		p.wantHeaders = p.wantHeaders && !p.isFar()
 		n.requestHeaders(p)
 	}
 	n.retryHandshake(p)

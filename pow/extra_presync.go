@@ -13,7 +13,7 @@ import (
 
 // headerSync is the state of the download of one peer's headers.
 type headerSync struct {
-	wantHeaders  bool           // request headers again when the request in flight has ended
+	wantHeaders  bool           // request headers as soon as that is possible again
 	presync      *presync.State // nil unless the peer's chain is in presync or redownload
 	lowWorkUntil time.Duration  // after a failed presync, no headers are requested until then
 }
@@ -23,7 +23,8 @@ type headerSync struct {
 func (n *Node) headersDue(p *peer, after *consensus.Hash) (from *consensus.Hash, ok bool) {
 	if !n.canRequest(p, headersRequest) {
 		// The reply to a request in flight may be too old to contain the headers that are wanted.
-		p.wantHeaders = p.inFlight[headersRequest] != nil
+		// A far peer's backoff does not mean that it is gone, so that only delays the request.
+		p.wantHeaders = p.inFlight[headersRequest] != nil || p.isFar()
 		return nil, false
 	}
 	if after == nil && p.presync != nil {

@@ -47,6 +47,9 @@ type requests struct {
 	farTimeout   time.Duration // 0 unless the peer is far: see measureDistance
 }
 
+// isFar reports whether the peer's round trip is long: see measureDistance.
+func (r *requests) isFar() bool { return r.farTimeout > 0 }
+
 // maxOpenCalls bounds the RPCs to one peer that have not returned. An RPC takes memory even after
 // the node has given up its request, and a peer may neither answer nor hang up.
 const maxOpenCalls = 200
@@ -144,6 +147,9 @@ const maxDoublings = 6
 // meanwhile other peers are asked instead.
 func (n *Node) onStall(p *peer, req *request) {
 	n.endRequest(p, req)
+	if req.kind == txsRequest && p.isFar() && n.now >= req.deadline {
+		return // only its claim has run out: the reply is not due yet
+	}
 	p.stalls = min(p.stalls+1, maxDoublings)
 	p.backoffUntil = n.now + 100*time.Millisecond<<p.stalls
 	n.observe(Event{Kind: Stalled, Peer: p.Name})

@@ -214,3 +214,24 @@ func TestRepliesFromAnotherNetwork(t *testing.T) {
 		require.Empty(r, r.pool())
 	})
 }
+
+// A far peer's transactions cause no backoff, and a backoff only postpones its headers.
+func TestFarPeerIsNotForgotten(t *testing.T) {
+	onRig(t, Config{}, func(r *rig) {
+		r.fund(1)
+		a := r.join("a")
+		a.hint()
+		r.expect("a GetHeaders g")
+		r.expectAfter(5*time.Second, "stalled a")
+		r.sleep(100 * time.Millisecond)
+		a.sendHeaders("")
+		r.expectAfter(100*time.Millisecond, "a GetHeaders g")
+		r.sleep(6 * time.Second)
+		a.sendHeaders("")
+		a.announceTxs("t1")
+		r.expect("a GetTxs t1")
+		r.sleep(6 * time.Second)
+		a.sendTxs("t1")
+		require.Equal(r, "t1", r.pool())
+	})
+}

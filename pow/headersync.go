@@ -13,7 +13,8 @@ import (
 func (n *Node) requestHeaders(p *peer) { n.requestHeadersAfter(p, nil) }
 
 // requestHeadersAfter asks p for the headers that follow after, the last header of an earlier
-// reply. If after is nil, p finds the starting point from the locator.
+// reply. If after is nil, p finds the starting point from the locator. The reply goes to
+// onHeaders.
 func (n *Node) requestHeadersAfter(p *peer, after *consensus.Hash) {
 	after, due := n.headersDue(p, after) // there is one request at a time
 	if due {

@@ -32,7 +32,8 @@
 //
 //	archive           keeps blocks in memory or on the disk, and commits a move of the tip
 //	                  atomically: a crash leaves the old tip or the new one
-//	checkSignatures   verifies signatures on all cores, and caches the results
+//	checkSignatures   verifies signatures on all cores, and caches the results; so does
+//	                  checkBlockSignatures, for a whole block
 //	checkPolicy       refuses valid transactions that would cost a mempool too much
 //	evictionOrder     says which transaction leaves a full mempool
 //	pick              chooses the transactions that pay the most

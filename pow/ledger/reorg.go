@@ -42,6 +42,7 @@ func (c *Chain) activateBestChain() (change Change, err error) {
 			return change, c.fail(err)
 		}
 		c.applyMove(m)
+		// This was the best candidate, so none is left, and the loop ends after this round.
 		change.Disconnected, change.Connected = m.disconnected, m.connected
 		if err := c.archive.snapshotIfDue(c.utxo, newTip, c.tree.Best()); err != nil {
 			return change, c.fail(err)
