@@ -203,7 +203,9 @@ func (g *group) overload(size int, newClient func(name string) client) {
 		require.NoError(g, clients[0](context.Background()))
 		g.Yield()
 	}
-	steady := g.offer(clients, patience/time.Duration(len(clients)), patience)
+	spacing := patience / time.Duration(len(clients))
+	g.offerFor(patience, clients, spacing, patience) // which it can't yet tell from a burst
+	steady := g.offer(clients, spacing, patience)
 	bursts := g.offer(clients, time.Microsecond, patience)
 	best := max(g.offer(clients[:3], 0, 0), g.offer(clients[:8], 0, 0), steady, bursts)
 	require.InDelta(g, 0.85*capacity, best, 0.2*capacity)
