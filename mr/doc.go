@@ -30,8 +30,8 @@
 // idle and goes to another worker. A map task whose output is lost or corrupt is re-executed.
 //
 // Slow and hung tasks: a task that takes much longer than the others of its phase gets a backup on
-// an idle worker (§3.6). So does any task that has not read, written or emitted for a lease, and
-// another one if the backup hangs too: tasks/extra_stalled.go.
+// an idle worker (§3.6). So does a task that has not read, written or emitted for that long or a
+// lease, whichever is longer, even if it has a backup: tasks/extra_stalled.go.
 //
 // Atomic commit: each attempt at a task has a number of its own, which is part of the names of the
 // files that it writes. A file gets its name by a rename, once it is complete. The coordinator

@@ -42,13 +42,12 @@ func (w *worker) newGuard(ctx context.Context, at *attempt) *guard {
 	return g
 }
 
-// callMap calls Map for a record, unless the coordinator says to skip it.
-func (g *guard) callMap(r *record) error {
+// callMap makes a call of Map for a record, unless the coordinator says to skip it.
+func (g *guard) callMap(r *record, call func()) error {
 	if g.skips(r.stable, r.running) {
 		return nil
 	}
 	return g.use(r.stable, func() error {
-		call := func() { g.worker.App.Map(g.attempt.task, r.piece.File, r.text) }
 		return catchPanic(r.stable, call, "Map of %v, record %d,", r.piece,
 			r.stable%recordsPerPiece)
 	})

@@ -18,8 +18,8 @@ import (
 
 // record is the text for one call of Map. Its two numbers agree in the first piece of a split.
 type record struct {
-	piece Piece
-	text  string
+	file, text string
+	piece      Piece
 
 	// stable is what the worker reports. It stays the same if the file of an earlier piece grows.
 	stable int64
@@ -40,6 +40,7 @@ func (w *worker) readSplit(at *attempt) iter.Seq2[*record, error] {
 			if i < len(at.fingerprints) { // a user's own coordinator sends none
 				version = &at.fingerprints[i]
 			}
+			next.file = piece.File
 			next.piece, next.stable = piece, int64(i)*recordsPerPiece
 			for text, err := range w.readPiece(at.task, piece, version) {
 				next.text = text

@@ -30,7 +30,7 @@ func (t *Table) functionFailed(id ID, name string, f Failure) {
 	}
 	task.faults.count++
 	skipped := t.blameRecord(id, f.Record)
-	if f.TooLarge && !t.leaveToOthers(task, name) { // another worker may have more memory
+	if f.TooLarge && !t.anyHealthy(task.faults.workers...) { // another may have more memory
 		t.failJob("%s: %s", t.cfg.Name(id), f.Reason)
 	} else if !skipped && task.faults.count >= t.cfg.MaxFailures {
 		t.failJob("%s failed %d times: %s", t.cfg.Name(id), task.faults.count, f.Reason)
@@ -39,8 +39,14 @@ func (t *Table) functionFailed(id ID, name string, f Failure) {
 
 // leaveToOthers reports whether a task has failed on the named worker, and a healthy worker exists
 // on which it has not. The fault may lie with the machine, so the healthy worker should try first.
+// But a quiet one may hang, and never come. Each failure prolongs the wait for it, so that a faulty
+// machine does not use up the task's attempts while a sound one computes.
 func (t *Table) leaveToOthers(task *taskState, name string) bool {
-	return task.faults.occurredOn(name) && t.anyHealthy(task.faults.workers...)
+	if !task.faults.occurredOn(name) {
+		return false
+	}
+	hung := t.quietWorkers(t.quietLimit(task.faults.count))
+	return t.anyHealthy(append(hung, task.faults.workers...)...)
 }
 
 // failingWrites says whether a worker has failed to write since a task was last completed.

@@ -44,8 +44,9 @@ func (t *Table) noteProgress(now time.Duration, id ID, e *execution, p Progress)
 // a heartbeat of a running attempt that is not blocked.
 func (t *Table) stalled(w *worker) bool { return w.lastHeard-w.health.progressed >= t.cfg.Lease }
 
-// quietGrowth is by how much each further quiet attempt at a task prolongs the wait for them.
-const quietGrowth = 10
+// quietLimit returns for how many nanoseconds an attempt may be quiet: a lease, and ten times as
+// long for each further try at its task. A Duration could overflow.
+func (t *Table) quietLimit(tries int) float64 { return float64(t.cfg.Lease) * math.Pow10(tries) }
 
 // hangs reports whether every attempt at a task is on a stalled worker, or has been quiet for too
 // long. A function that hangs can't be told from one that computes for long, so the wait grows
@@ -59,7 +60,7 @@ func (t *Table) hangs(task *taskState, usual time.Duration) bool {
 			shortest = min(shortest, e.progress.Quiet)
 		}
 	}
-	wait := float64(t.cfg.Lease) * math.Pow(quietGrowth, float64(attempts-1))
+	wait := t.quietLimit(attempts - 1)
 	return float64(shortest) >= max(wait, t.cfg.BackupFactor*float64(usual))
 }
 
@@ -70,12 +71,7 @@ func (t *Table) stalledTask(p Phase, name string) (n int, ok bool) {
 	usual, _ := ph.durations.median()
 	for i := range ph.inProgress {
 		task := &ph.tasks[i]
-		if !t.hangs(task, usual) {
-			continue
-		}
-		// As in leaveToOthers, except that a quiet worker may never come for the task.
-		if task.faults.occurredOn(name) &&
-			t.anyHealthy(slices.Concat(task.faults.workers, t.quietWorkers())...) {
+		if !t.hangs(task, usual) || t.leaveToOthers(task, name) {
 			continue
 		}
 		if !ok || i < n {
@@ -85,10 +81,10 @@ func (t *Table) stalledTask(p Phase, name string) (n int, ok bool) {
 	return n, ok
 }
 
-// quietWorkers returns the workers whose attempts have been quiet for a lease, in any order.
-func (t *Table) quietWorkers() (names []string) {
+// quietWorkers returns the workers whose attempts have reached a quietLimit, in any order.
+func (t *Table) quietWorkers(limit float64) (names []string) {
 	for name, w := range t.workers {
-		if w.busy && t.execution(w.order.ID, w.order.Attempt).progress.Quiet >= t.cfg.Lease {
+		if w.busy && float64(t.execution(w.order.ID, w.order.Attempt).progress.Quiet) >= limit {
 			names = append(names, name)
 		}
 	}

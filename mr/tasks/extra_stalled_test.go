@@ -53,8 +53,22 @@ func TestHungTaskGoesToAWorkerOnWhichItHasFailed(t *testing.T) {
 	a := tab.Ask(0, "a", "", 1)
 	tab.Fail(1, a.ID, a.Attempt, Failure{Record: -1})
 	b := tab.Ask(1, "b", "", 1)
-	tab.Heartbeat(10, "b", b.ID, b.Attempt, Progress{Quiet: 9})
+	tab.Heartbeat(10, "b", b.ID, b.Attempt, Progress{Quiet: 99})
 	require.Equal(t, Wait, tab.Ask(10, "a", "", 2).Action)
-	tab.Heartbeat(11, "b", b.ID, b.Attempt, Progress{Quiet: 10})
+	tab.Heartbeat(11, "b", b.ID, b.Attempt, Progress{Quiet: 100})
 	require.Equal(t, Run, tab.Ask(11, "a", "", 3).Action)
+}
+
+// While a map task is repeated, reduce tasks get no backups.
+func TestFailedMapTaskDoesNotWaitForAHungReduce(t *testing.T) {
+	tab := New(Config{Maps: 1, Reduces: 2, Lease: 10})
+	m := tab.Ask(0, "a", "", 1)
+	tab.Finish(0, m.ID, m.Attempt, nil)
+	a, b := tab.Ask(0, "a", "", 2), tab.Ask(0, "b", "", 1)
+	tab.Fail(1, a.ID, a.Attempt, Failure{Kind: Lost, Lost: []Input{{0, m.Attempt}}})
+	m = tab.Ask(1, "a", "", 3)
+	tab.Fail(2, m.ID, m.Attempt, Failure{Record: -1})
+	require.Equal(t, Wait, tab.Ask(2, "a", "", 4).Action)
+	tab.Heartbeat(100, "b", b.ID, b.Attempt, Progress{Quiet: 100})
+	require.Equal(t, Run, tab.Ask(100, "a", "", 5).Action)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"time"
 )
@@ -111,8 +112,12 @@ func (m *model) choices(name, host string) (ids []ID, local bool) {
 	todo := m.unfinished()
 	phase := where(todo, func(id ID) bool { return id.Phase == todo[0].Phase })
 	suitable := where(phase, func(id ID) bool {
-		failedOn := m.tasks[id].failedOn
-		return !failedOn[name] || !m.healthyBesides(failedOn)
+		excluded := maps.Clone(m.tasks[id].failedOn)
+		limit := float64(m.cfg.Lease) * math.Pow10(m.tasks[id].failures)
+		for other, w := range m.workers {
+			excluded[other] = excluded[other] || w.order.Action == Run && float64(w.quiet) >= limit
+		}
+		return !m.tasks[id].failedOn[name] || !m.healthyBesides(excluded)
 	})
 	idle := where(suitable, func(id ID) bool { return len(m.running(id)) == 0 })
 	near := where(idle, func(id ID) bool {
@@ -129,13 +134,7 @@ func (m *model) choices(name, host string) (ids []ID, local bool) {
 	slices.SortStableFunc(slow, func(a, b ID) int {
 		return cmp.Compare(m.running(a)[0].started, m.running(b)[0].started)
 	})
-	hung := where(phase, func(id ID) bool {
-		excluded := maps.Clone(m.tasks[id].failedOn)
-		for other, w := range m.workers {
-			excluded[other] = excluded[other] || w.order.Action == Run && w.quiet >= m.cfg.Lease
-		}
-		return m.hangs(id) && (!m.tasks[id].failedOn[name] || !m.healthyBesides(excluded))
-	})
+	hung := where(suitable, m.hangs)
 	backups := append(slow, hung...)
 	return backups[:min(1, len(backups))], false
 }

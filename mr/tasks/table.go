@@ -63,7 +63,9 @@ type worker struct {
 	lastRequest uint64        // the number of the worker's latest request for work
 	order       Order         // the answer to that request
 	busy        bool          // the worker is running the attempt in order
-	health      health
+
+	// Beyond the lab:
+	health health
 }
 
 // New returns the table of a job that has not begun: all tasks are idle.

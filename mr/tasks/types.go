@@ -38,6 +38,53 @@ func (a Attempt) Incarnation() uint32 { return uint32(a >> 32) }
 
 func (a Attempt) String() string { return fmt.Sprintf("%d.%d", a>>32, uint32(a)) }
 
+// Action is what an order tells a worker to do.
+type Action int8
+
+// The actions.
+const (
+	Wait Action = iota // ask again a little later
+	Run                // execute the attempt
+	Exit               // the job is over
+)
+
+// Order is the answer to a worker that asks for work.
+type Order struct {
+	Action  Action
+	ID      ID
+	Attempt Attempt
+	Skip    []int64   // records to leave out, by the numbers that workers have given them
+	Inputs  []Attempt // of a reduce task: for each map task, the attempt whose output to read
+	Backup  bool      // another worker is running the task, too
+	Careful bool      // the task may have killed a worker: send a heartbeat before each record
+}
+
+// FailureKind classifies the cause of a failed attempt.
+type FailureKind int8
+
+// The kinds of failure.
+const (
+	Function FailureKind = iota // the job's fault: a function panicked or an input is unreadable
+	Storage                     // the worker's fault: it could not write
+	Lost                        // nobody's fault: the output of a map task is gone or torn
+	Fatal                       // the job's fault, which no further attempt can repair
+)
+
+// Failure describes why an attempt failed.
+type Failure struct {
+	Kind     FailureKind
+	Reason   string
+	Record   int64   // for Function: the record at which a function panicked, or -1
+	Lost     []Input // for Lost: the unreadable outputs
+	TooLarge bool    // for Function: the input can never fit in this worker's memory
+}
+
+// Input identifies the output of an attempt at a map task.
+type Input struct {
+	Map     int
+	Attempt Attempt
+}
+
 // Config configures a table. Zero numbers and durations select the defaults.
 type Config struct {
 	Maps, Reduces int // numbers of tasks
@@ -87,51 +134,4 @@ func (c *Config) setDefaults() {
 	if c.Name == nil {
 		c.Name = ID.String
 	}
-}
-
-// Action is what an order tells a worker to do.
-type Action int8
-
-// The actions.
-const (
-	Wait Action = iota // ask again a little later
-	Run                // execute the attempt
-	Exit               // the job is over
-)
-
-// Order is the answer to a worker that asks for work.
-type Order struct {
-	Action  Action
-	ID      ID
-	Attempt Attempt
-	Skip    []int64   // records to leave out, by the numbers that workers have given them
-	Inputs  []Attempt // of a reduce task: for each map task, the attempt whose output to read
-	Backup  bool      // another worker is running the task, too
-	Careful bool      // the task may have killed a worker: send a heartbeat before each record
-}
-
-// FailureKind classifies the cause of a failed attempt.
-type FailureKind int8
-
-// The kinds of failure.
-const (
-	Function FailureKind = iota // the job's fault: a function panicked or an input is unreadable
-	Storage                     // the worker's fault: it could not write
-	Lost                        // nobody's fault: the output of a map task is gone or torn
-	Fatal                       // the job's fault, which no further attempt can repair
-)
-
-// Failure describes why an attempt failed.
-type Failure struct {
-	Kind     FailureKind
-	Reason   string
-	Record   int64   // for Function: the record at which a function panicked, or -1
-	Lost     []Input // for Lost: the unreadable outputs
-	TooLarge bool    // for Function: the input can never fit in this worker's memory
-}
-
-// Input identifies the output of an attempt at a map task.
-type Input struct {
-	Map     int
-	Attempt Attempt
 }
