@@ -42,7 +42,7 @@ func newGroup(w *sim.World, name string, start func(*sim.Process, rsm.Config) *r
 	g, quiet := &group{World: w}, slog.New(slog.DiscardHandler)
 	for i := range g.machines {
 		g.machines[i] = w.AddMachine(fmt.Sprint(name, "/", i), func(p *sim.Process) func() {
-			g.disks[i].Storage = rafttest.NewStorage(p.Open())
+			g.disks[i].Storage = rafttest.NewSpooler(p.Open(), time.Millisecond, p.Rand("spool"))
 			g.rafts[i] = start(p, rsm.Config{
 				Servers: g.ends(p.Name()), Me: i, Persister: raft.NewPersister(&g.disks[i]),
 				MaxRaftState: maxLog, Rand: p.Rand("rsm"), Logger: quiet,
@@ -100,6 +100,24 @@ func (m *meter) wrote(bytes int, err error) error {
 }
 
 func (m *meter) Append(b []byte) error { return m.wrote(len(b), m.Storage.Append(b)) }
+
+func (m *meter) Spool() (raft.Spool, error) {
+	spool, err := m.Storage.(raft.Spooler).Spool()
+	return meteredSpool{spool, m}, err
+}
+
+type meteredSpool struct {
+	raft.Spool
+	on *meter
+}
+
+func (s meteredSpool) Write(b []byte) (int, error) {
+	n, err := s.Spool.Write(b)
+	return n, s.on.wrote(n, err)
+}
+
+func (s meteredSpool) Promote(b []byte) error { return s.on.wrote(len(b), s.Spool.Promote(b)) }
+
 func (m *meter) Replace(state, snapshot []byte) error {
 	return m.wrote(len(state)+len(snapshot), m.Storage.Replace(state, snapshot))
 }
