@@ -88,6 +88,13 @@ func (c *Control) Admit(
 	if err := c.try(t, kind, size); err != errLate {
 		return err
 	}
+	return c.tryLater(ctx, t, kind, size, ended)
+}
+
+// tryLater pauses and tries again, while the caller's deadline leaves time.
+func (c *Control) tryLater(
+	ctx context.Context, t *Ticket, kind Kind, size int, ended <-chan struct{},
+) error {
 	patience := time.Until(t.deadline)
 	first, fits := c.beginPausing(kind, size)
 	defer c.endPausing(kind, size)
