@@ -68,7 +68,7 @@ func (r *runner) continuesAfterViolation() bool {
 
 // userWantsEarlyStop reports whether the environment asks for runs to end at their first
 // violation.
-func userWantsEarlyStop() bool { return os.Getenv(contract.FirstRule) != "" }
+func userWantsEarlyStop() bool { return os.Getenv(contract.FirstRuleVariable) != "" }
 
 // The resources that one run may use. The course's labs are known to need little, but other suites
 // may simulate anything. CPU time is given in multiples of -lab.patience, which is the CPU time

@@ -20,7 +20,7 @@ type file struct {
 
 	mu     sync.Mutex // held to change the next two fields, or to read them beside the writer
 	tail   []byte     // the end of the contents that is not in its place, but left to the header
-	tailAt int64      // its offset in the contents, unless it is empty
+	tailAt int64      // the offset of tail in the contents; undefined if tail is empty
 
 	// These belong to the writer.
 	length  int64  // on disk, with header and zeros

@@ -77,7 +77,7 @@ func (b *batch) header(buf, carried []byte) []byte {
 		buf = le.AppendUint64(buf, uint64(n))
 	}
 	buf = append(le.AppendUint32(buf, b.sum), carried...)
-	buf, _ = wal.End(buf, 0) // it is not too large
+	buf, _ = wal.End(buf, 0) // End fails only for a record that is far larger than a header
 	return buf
 }
 

@@ -4,16 +4,15 @@ import "regexp"
 
 // This file names the environment variables with which a tool configures a test binary.
 
-// FirstRule names the environment variable that, if not empty, ends every run at its first failed
-// check. By default, a run of one of the MIT course's tests continues after failing a check that
-// the original test does not make.
-const FirstRule = "LAB_FIRST_RULE"
+// FirstRuleVariable, if not empty, ends every run at its first failed check. By default, a run of
+// one of the MIT course's tests continues after failing a check that the original test does not
+// make.
+const FirstRuleVariable = "LAB_FIRST_RULE"
 
-// Impatient names the environment variable that, if not empty, ends a run early when a client has
-// waited for several seconds while no fault was active. The failure report can then show what the
-// client is waiting for. The variable applies only if the run records a trace and the lab command
-// has instrumented the code.
-const Impatient = "LAB_IMPATIENT"
+// ImpatientVariable, if not empty, ends a run early when a client has waited for several seconds
+// while no fault was active. The failure report can then show what the client is waiting for. The
+// variable applies only if the run records a trace and the lab command has instrumented the code.
+const ImpatientVariable = "LAB_IMPATIENT"
 
 // ExactVariable names the environment variable that, if not empty, makes the test binary use
 // -test.run exactly as given. By default, the binary translates the test names used in a course

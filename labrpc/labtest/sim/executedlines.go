@@ -8,10 +8,9 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// A Passed records one execution of a source line of the code under test. (The goroutine "passed"
-// the line; the name is unrelated to passing a test.) A suite can use these records to choose the
-// lines that a failure report quotes.
-type Passed struct {
+// An ExecutedLine records one execution of a source line of the code under test. A suite can use
+// these records to choose the lines that a failure report quotes.
+type ExecutedLine struct {
 	contract.SourceLine
 	At        time.Duration // the virtual time of the execution
 	Goroutine int           // the number of the goroutine that executed the line
@@ -25,7 +24,7 @@ type Passed struct {
 // assignments and waits, in order. They are available only in a traced run of code instrumented by
 // the lab command. To limit memory use, ExecutedLines returns only the most recent lines of a long
 // run.
-func (w *World) ExecutedLines(machine string) (lines []Passed) {
+func (w *World) ExecutedLines(machine string) (lines []ExecutedLine) {
 	if w.sched.director == nil {
 		return nil
 	}
@@ -37,7 +36,7 @@ func (w *World) ExecutedLines(machine string) (lines []Passed) {
 		}
 		// A step of the kind Exit is a condition that guards a return or a jump.
 		isCondition := step.Kind == stalls.Condition || step.Kind == stalls.Exit
-		line := Passed{
+		line := ExecutedLine{
 			SourceLine: contract.SourceLine{
 				File: step.File, Line: step.Line, Func: step.Func, Code: step.Code,
 			},

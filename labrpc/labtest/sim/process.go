@@ -32,7 +32,7 @@ type Process struct {
 	dead atomic.Bool // set with machine.mu held
 	// gate is closed when the pause ends. It is nil while the process is not paused.
 	gate atomic.Pointer[chan struct{}]
-	turn turn // of the goroutines that call Gate
+	turn turn // at which the goroutines that call Gate wait
 
 	// Guarded by machine.mu.
 	ends       []*labrpc.ClientEnd // the RPC endpoints that the process has dialed

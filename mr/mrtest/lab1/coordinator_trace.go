@@ -33,8 +33,8 @@ func (j *job) traceCoordinator(rpcs rpcLog) coordinatorTrace {
 	}
 
 	var lines []executedLine
-	for _, passed := range j.ExecutedLines(j.coordinator.Name()) {
-		line := executedLine{Passed: passed}
+	for _, executed := range j.ExecutedLines(j.coordinator.Name()) {
+		line := executedLine{ExecutedLine: executed}
 		queue := queues[line.Goroutine]
 		for len(queue) > 0 && queue[0].Answered > 0 && queue[0].Answered < line.At {
 			queue = queue[1:]

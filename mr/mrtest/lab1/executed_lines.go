@@ -10,7 +10,7 @@ import (
 
 // An executedLine is one execution of a source line of the code under test.
 type executedLine struct {
-	sim.Passed
+	sim.ExecutedLine
 	call *system.Call // the RPC whose handler executed the line, or nil
 }
 

@@ -49,8 +49,9 @@ func TestReportWithAnEffectIsNotIgnored(t *testing.T) {
 	call := system.Call{Number: 1, Began: time.Second, Answered: 2 * time.Second}
 	handlerWith := func(code string) coordinatorTrace {
 		return coordinatorTrace{lines: []executedLine{
-			{Passed: sim.Passed{Decides: true}, call: &call},
-			{Passed: sim.Passed{SourceLine: contract.SourceLine{Code: code}}, call: &call},
+			{ExecutedLine: sim.ExecutedLine{Decides: true}, call: &call},
+			{ExecutedLine: sim.ExecutedLine{SourceLine: contract.SourceLine{Code: code}},
+				call: &call},
 		}}
 	}
 	assert.True(t, handlerWith("return nil").hasIgnored(call))

@@ -35,7 +35,9 @@ func (q *quoter) quoteStep(c clue) {
 // Example: "if err != nil {", with the remark "true, in doReduce".
 func (q *quoter) quoteLastCondition(worker *system.Process, at time.Duration) {
 	executed := q.job.ExecutedLines(worker.Name)
-	line := findLast(executed, func(line sim.Passed) bool { return line.Decides && line.At <= at })
+	line := findLast(executed, func(line sim.ExecutedLine) bool {
+		return line.Decides && line.At <= at
+	})
 	if line == nil {
 		return
 	}

@@ -79,7 +79,7 @@ func (q *quoter) add(machine string, heading contract.Message, lines ...contract
 func (q *quoter) addCoordinatorLines(heading contract.Message, lines []executedLine) {
 	var annotated []contract.SourceLine
 	for _, line := range lines {
-		annotated = append(annotated, annotate(line.Passed))
+		annotated = append(annotated, annotate(line.ExecutedLine))
 	}
 	q.add(q.job.coordinator.Name(), heading, annotated...)
 }
@@ -91,7 +91,7 @@ func (q *quoter) hasQuoted(line contract.SourceLine) bool {
 }
 
 // annotate gives an executed line a remark such as "in Ask" or, for a condition, "true, in Ask".
-func annotate(line sim.Passed) contract.SourceLine {
+func annotate(line sim.ExecutedLine) contract.SourceLine {
 	line.Remark = contract.Say("in %s", line.Func)
 	if line.Decides {
 		line.Remark = contract.Say("%t, %s", line.True, line.Remark)

@@ -17,13 +17,13 @@ type Operation struct {
 }
 
 // operationTimeout is how long an operation may take while no fault is active. The timeout applies
-// only if the environment variable [contract.Impatient] is set. It exceeds the 7 s by which the
-// course's network may delay an RPC.
+// only if [contract.ImpatientVariable] is set. It exceeds the 7 s by which the course's network may
+// delay an RPC.
 const operationTimeout = 8 * time.Second
 
 // BeginOperation records that the calling goroutine begins an operation, and returns the function
 // that ends it. A nested call is a part of the outer operation, and is not recorded. If
-// [contract.Impatient] is set, an operation that exceeds operationTimeout fails the run.
+// [contract.ImpatientVariable] is set, an operation that exceeds operationTimeout fails the run.
 func (o *Owner) BeginOperation(name string) (end func()) {
 	d := o.Director
 	d.mu.Lock()
@@ -37,7 +37,7 @@ func (o *Owner) BeginOperation(name string) (end func()) {
 	t.operation = op
 	d.mu.Unlock()
 
-	if os.Getenv(contract.Impatient) != "" {
+	if os.Getenv(contract.ImpatientVariable) != "" {
 		d.watchOperation(op, operationTimeout)
 	}
 	return func() {

@@ -81,7 +81,8 @@ func (r *runCommand) configureBinaries() error {
 		// find out whether that test would fail too. This is irrelevant in a module created by
 		// "lab new", so stop at the first failed check.
 		if r.moduleLab() != "" && !hasResultFile {
-			suite.Binary.Env = append(slices.Clip(suite.Binary.Env), contract.FirstRule+"=1")
+			suite.Binary.Env = append(slices.Clip(suite.Binary.Env),
+				contract.FirstRuleVariable+"=1")
 		}
 	}
 	return nil

@@ -101,7 +101,7 @@ func runRaftTests(ctx context.Context, repoDir string) []*runner.Tally {
 	suite := built[0]
 	suite.Renumber() // Number the tests as in the learner's course year.
 	binary := suite.Binary
-	binary.Env = append(binary.Env, contract.FirstRule+"=1") // Stop at the first failed check.
+	binary.Env = append(binary.Env, contract.FirstRuleVariable+"=1")
 
 	var finished []*runner.Tally
 	timeLeft := raftLimitTotal

@@ -93,7 +93,7 @@ func retraceBeginning(ctx context.Context, f runner.FailedSeed) {
 
 	// End the rerun early if virtual time stops advancing, or if a client is stuck.
 	job.Binary.Flags = append(slices.Clip(job.Binary.Flags), "-lab.patience=1s")
-	job.Binary.Env = append(slices.Clip(job.Binary.Env), contract.Impatient+"=1")
+	job.Binary.Env = append(slices.Clip(job.Binary.Env), contract.ImpatientVariable+"=1")
 	path, _, err := job.Binary.Trace(ctx, job.Scenario.Test, f.Seed, cpuLimit)
 	if err != nil {
 		return

@@ -66,7 +66,7 @@ func (b Binary) environ(extra ...string) []string {
 	overrides := []string{
 		contract.NumberVariable + "=" + b.LabNumber, // the lab's number in the student's year
 		contract.ExactVariable + "=1",               // -test.run holds actual test names
-		contract.FirstRule + "=",                    // do not force a stop at the first violation
+		contract.FirstRuleVariable + "=",            // do not force a stop at the first violation
 		// Crash reports are parsed from stack traces in the default format.
 		"GOTRACEBACK=single",
 		// The limits on a seed's memory and CPU time assume the default garbage collector.

@@ -394,7 +394,7 @@ func TestAClientThatHasReturnedDoesNotWait(t *testing.T) {
 }
 
 func TestAnImpatientRunEndsAtAWaitingClient(t *testing.T) {
-	t.Setenv(contract.Impatient, "1")
+	t.Setenv(contract.ImpatientVariable, "1")
 	expect(t, "ByCond", `
 		client/0, in Do for 8s, has sent ByCond, and got
 		  from g1/0: no reply (the handler has not returned)
