@@ -4,6 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"io"
+	"reflect"
+	"slices"
+
+	"6.824/kvraft/store"
+	"6.824/labgob"
+	"6.824/raft/rsm"
 )
 
 // encode writes s with shards in place of its empty Shards, without holding the result in memory.
@@ -25,4 +31,21 @@ func (s *stored) encode(w io.Writer, shards [nShards]*shard) error {
 	}
 	_, err = w.Write(b[at+len(empty):])
 	return err
+}
+
+var sessionsCodec, _ = labgob.CodecFor(reflect.TypeFor[[]rsm.Session[store.Result]]())
+
+// encode writes the whole shard as labgob encodes a piece, without cursors.
+func (s *shard) encode(w io.Writer) error {
+	sessions := make([]rsm.Session[store.Result], 0, s.sessions.Len())
+	b, err := sessionsCodec.Append(make([]byte, 0, sessionSize*cap(sessions)),
+		slices.AppendSeq(sessions, s.sessions.Since(0)))
+	if err != nil {
+		return err
+	}
+	b[0] = 3 // Sessions is the third field
+	if _, err := w.Write(b); err != nil {
+		return err
+	}
+	return s.pairs.Encode(w) // the next field, and the end of the struct
 }

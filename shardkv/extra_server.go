@@ -14,6 +14,19 @@ import (
 	"6.824/shardctrler"
 )
 
+// wrapMachine makes the guard and the machine, and returns the machine for package rsm. Entries
+// reach machine.Apply unchanged, but for old formats and operators' mistakes.
+func (kv *ShardKV) wrapMachine(config *Config) *upgrader {
+	kv.guard = &guard{ShardKV: kv}
+	kv.machine = newGuardedMachine(kv.gid, func(v view) {
+		kv.ctrler.Expect(v.ctrler) // no other controller may answer this group
+		kv.publish(v, config.Observe)
+	})
+	kv.peer = peersOf(config.Config)
+	config.Raft.Dial = kv.peer
+	return &upgrader{guardedMachine: kv.machine, maxSessions: config.MaxSessions}
+}
+
 // recall answers a write that is too large for this leader's log. An earlier leader or owner with
 // a higher limit may have executed the write: then recall returns the result from the session.
 // Otherwise it returns refusal.

@@ -148,7 +148,8 @@ func (kv *ShardKV) Install(args *installArgs, reply *installReply) {
 }
 
 // receive logs a piece of a shard, and replies when machine.install has run. It does not log a
-// piece that this group already has or can't accept yet.
+// piece that this group already has or can't accept yet. That is only a shortcut, since the view
+// may be out of date: machine.install decides.
 func (kv *ShardKV) receive(v *view, args *installArgs, reply *installReply) {
 	switch {
 	case v.hasReceived(args.Shard, args.Num): // the reply to the last piece may have been lost
