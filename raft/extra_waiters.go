@@ -131,7 +131,9 @@ func (rf *Raft) refusal() error {
 // beginPeriod begins a period, which ends at once if the peer has stopped.
 func (rf *Raft) beginPeriod() {
 	p := new(period)
-	rf.period.Store(p)
+	if last := rf.period.Swap(p); last != nil {
+		last.end() // after a Kill, nothing else may have ended it
+	}
 	if rf.stopping() {
 		p.end()
 	}

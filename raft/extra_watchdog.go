@@ -59,7 +59,7 @@ func (rf *Raft) suspend() {
 		return
 	}
 	rf.logger.Error("raft: suspended, since the disk hangs")
-	if before.Role == Leader && rf.config.ObserveRole != nil {
+	if before.Leader >= 0 && rf.config.ObserveRole != nil {
 		rf.config.ObserveRole(before.Term, false)
 	}
 	rf.period.Load().end()

@@ -56,7 +56,7 @@ func (c *Client[Op, Result]) Write(ctx context.Context, op Op) (Result, error) {
 	return c.clerk.Write(ctx, op)
 }
 
-// Read has [Machine.Read] execute an operation on the latest state. It writes nothing to a disk.
+// Read has [Machine.Read] execute an operation on the latest state. The operation is not logged.
 func (c *Client[Op, Result]) Read(ctx context.Context, op Op) (Result, error) {
 	return c.clerk.Read(ctx, op)
 }

@@ -28,31 +28,45 @@ func openFolder(dir, name string) (*raftfiles.Storage, error) {
 	if err := serverFolder.Check(dir); err != nil {
 		return nil, err
 	}
-	if err := checkMark(dir, name); err != nil {
+	owner, err := readMark(dir)
+	if err != nil {
 		return nil, err
 	}
-	return raftfiles.Open(dir)
+	disk, err := raftfiles.Open(dir)
+	if err != nil || owner == "" || owner == name {
+		return disk, err
+	}
+	// A first start under a misspelt name leaves its mark, but no data.
+	if disk.StateSize() > 0 {
+		err = fmt.Errorf("%s belongs to the service %q", dir, owner)
+	} else {
+		err = os.Remove(filepath.Join(dir, markPrefix+owner))
+	}
+	if err != nil {
+		disk.Close()
+		return nil, err
+	}
+	return disk, nil
 }
 
-// checkMark returns an error if a folder has another service's mark, or has a mark but no log.
-func checkMark(dir, name string) error {
+// readMark returns the service whose mark a folder has, or "". A mark without a log is an error.
+func readMark(dir string) (owner string, err error) {
 	entries, err := os.ReadDir(filepath.Clean(dir))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
+		return "", err
 	}
-	var hasMark, hasLog bool
+	hasLog := false
 	for _, e := range entries {
-		owner, isMark := strings.CutPrefix(e.Name(), markPrefix)
-		if isMark && owner != name {
-			return fmt.Errorf("%s belongs to the service %q", dir, owner)
+		if name, isMark := strings.CutPrefix(e.Name(), markPrefix); isMark {
+			owner = name
 		}
-		hasMark, hasLog = hasMark || isMark, hasLog || e.Name() == logFile
+		hasLog = hasLog || e.Name() == logFile
 	}
-	if hasMark && !hasLog {
-		return fmt.Errorf("%s has lost its file %s, with the server's votes and writes", dir,
+	if owner != "" && !hasLog {
+		return "", fmt.Errorf("%s has lost its file %s, with the server's votes and writes", dir,
 			logFile)
 	}
-	return nil
+	return owner, nil
 }
 
 // markFolder makes sure that a folder has the mark. If a power failure undoes that, the next start

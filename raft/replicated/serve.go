@@ -27,7 +27,7 @@ import (
 //   - The folder has other files, is damaged, or belongs to another server, service or cluster.
 //   - The other servers remember more than the folder has: it was lost, emptied, or restored from
 //     a backup.
-//   - The disk has failed or is full, or the machine has panicked.
+//   - The disk has failed or is full, or the machine's Apply or Restore has panicked.
 func (s Service[Op, Result]) Serve(ctx context.Context, machine Machine[Op, Result], me int,
 	dir string) error {
 	if err := s.check(); err != nil {

@@ -2,6 +2,7 @@ package rsm
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"6.824/raft/internal/sizelimit"
@@ -57,7 +58,7 @@ func (s *Server[Op, Result]) admitRead(ctx context.Context, r *reader) error {
 func (s *Server[Op, Result]) queryIfAwaited(r *reader) error {
 	began := time.Now()
 	if r.ticket.Expired(began) {
-		return context.DeadlineExceeded
+		return fmt.Errorf("%w: %w", ErrBusy, context.DeadlineExceeded)
 	}
 	r.query()
 	s.admission.Worked(admit.Read, time.Since(began))

@@ -47,11 +47,11 @@ func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) o
 	if err != nil {
 		return outcome[Result]{err: err}
 	}
-	if retry { // the first attempt has offered the command
+	if retry { // the first attempt offers the command
 		defer s.retries.Add(-1)
-	} else {
-		s.offer(ctx, w, encoded)
+		return w.waitAsRetry(ctx)
 	}
+	s.offer(ctx, w, encoded)
 	return w.wait(ctx)
 }
 

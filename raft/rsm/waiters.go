@@ -2,6 +2,7 @@ package rsm
 
 import (
 	"context"
+	"errors"
 
 	"6.824/raft/rsm/internal/admit"
 )
@@ -59,6 +60,16 @@ func (w *waiter[Result]) wait(ctx context.Context) outcome[Result] {
 	default:
 		return outcome[Result]{err: ctx.Err()}
 	}
+}
+
+// waitAsRetry is wait for a later attempt. If the first one was refused because its own context
+// ended, that is only a busy server to this caller.
+func (w *waiter[Result]) waitAsRetry(ctx context.Context) outcome[Result] {
+	out := w.wait(ctx)
+	if errors.Is(out.err, ErrBusy) {
+		out.err = ErrBusy
+	}
+	return out
 }
 
 // answer removes a waiter, and wakes the calls that wait for it. s.mu is held.

@@ -167,6 +167,22 @@ func TestRetrySharesAnAttemptThatPauses(t *testing.T) {
 	})
 }
 
+func TestRetryDoesNotGetTheErrorOfAnotherContext(t *testing.T) {
+	withHundredASecond(t, func(l *loner) {
+		session, err := l.Open(context.Background(), 0)
+		require.NoError(t, err)
+		go l.burst(200, time.Minute)
+		synctest.Wait()
+		first, cancel := context.WithTimeout(context.Background(), time.Second)
+		go l.Submit(first, Request{session, 1}, "a")
+		synctest.Wait()
+		time.AfterFunc(time.Millisecond, cancel)
+		_, err = l.Submit(context.Background(), Request{session, 1}, "a")
+		assert.ErrorIs(t, err, ErrBusy)
+		assert.NotErrorIs(t, err, context.Canceled)
+	})
+}
+
 func TestOverloadedServiceLosesItsLeader(t *testing.T) {
 	slow := func(c *Config) { c.Host = sleeps(10 * time.Millisecond) }
 	inBubble(t, 3, slow, func(c *cluster) {

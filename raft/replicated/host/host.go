@@ -18,7 +18,7 @@ import (
 	"6.824/raft/rsm"
 )
 
-// MaxLog is the usual size of the log at which a server takes a snapshot, in bytes.
+// MaxLog is the usual bound of the log, in bytes. A server takes a snapshot at half of it.
 const MaxLog = 16 << 20
 
 // CheckAddr returns an error unless other processes can dial a server's address.
