@@ -13,8 +13,8 @@ import (
 // A digest covers the bytes of log entries, the fields of messages and the names of types, and all
 // of these have changed.
 var changedDigests = map[string]string{
-	"cc278dae21bffebcaf2dc913c30b8ff4": "42dabac927e75447c8d751ff33e0d8fe", // raft
-	"76180487eed8b1947500623f45b18c27": "d27f92a20507f57e180a8ef894901058", // store
+	"cc278dae21bffebcaf2dc913c30b8ff4": "e90cb5d0c1819070dcbb0787638cfe1f", // raft
+	"76180487eed8b1947500623f45b18c27": "13506b1e0e33d181ce341c0a89f81eed", // store
 }
 
 // That release's engine made the links. Each line has the digest that it gave, and the link.
