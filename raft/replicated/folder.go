@@ -13,8 +13,8 @@ import (
 )
 
 // A server's folder is that of package raftfiles, with one more file. That mark is empty, and has
-// the service in its name. Raft could store the name too, but can't add it to a disk that has
-// none, such as that of a service which was first put together from raftfiles and rsm.
+// the service in its name. Raft stores the name too, in the log. The mark shows that a folder
+// without a log has lost it, and names the owner of a disk that was begun without a name.
 const (
 	markPrefix = "SERVICE-"
 	logFile    = "state.wal" // raftfiles.Open makes it, and so it is older than the mark

@@ -1,7 +1,13 @@
 package replicated_test
 
 import (
+	"context"
+	"os"
+	"path/filepath"
 	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestFolderOfAMisspeltFirstStartOpens(t *testing.T) {
@@ -14,4 +20,22 @@ func TestFolderOfAMisspeltFirstStartOpens(t *testing.T) {
 	c.Name = "tally"
 	c.start(0, 1)
 	c.write("abc", 3)
+}
+
+// Whoever copies only the log and the snapshots leaves the mark behind.
+func TestFolderWithoutItsMarkStillBelongsToItsService(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	stop := c.start(0)
+	c.write("abc", 3)
+	stop()
+	require.NoError(t, os.Remove(filepath.Join(c.folder(0), "SERVICE-tally")))
+
+	other := c.Service
+	other.Name = "other"
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	defer cancel()
+	require.ErrorContains(t, other.Serve(ctx, &tally{}, 0, c.folder(0)), `"tally", not "other"`)
+	c.start(0)
+	c.write("d", 4)
 }

@@ -80,7 +80,8 @@ func (s Service[Op, Result]) run(ctx context.Context, machine Machine[Op, Result
 	defer disk.Close()
 	isEmpty := disk.StateSize() == 0
 
-	config := rsm.Config{Me: me, Persister: raft.NewPersister(disk), MaxRaftState: host.MaxLog}
+	config := rsm.Config{Me: me, Persister: raft.NewPersister(disk), Service: s.Name,
+		MaxRaftState: host.MaxLog}
 	for i, addr := range s.Addrs {
 		config.Servers = append(config.Servers, node.Dial(serverName(i), addr))
 	}
