@@ -66,7 +66,8 @@ func TestDeniedPreVotesOfEarlierRound(t *testing.T) {
 		}
 		return n.role
 	}
-	for _, round := range []int{earlier, n.candidate.request.Round - 1, n.candidate.request.Round + 1} {
+	for _, round := range []int{earlier, n.candidate.request.Round - 1,
+		n.candidate.request.Round + 1} {
 		require.Equal(t, PreCandidate, deny(round))
 	}
 	require.Equal(t, Follower, deny(n.candidate.request.Round))

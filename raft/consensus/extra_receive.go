@@ -20,7 +20,8 @@ func (n *Node) beforeReceive(ev Receive) Message {
 		}
 		return n.withoutPart(m)
 	case *AppendEntriesReply:
-		if !n.expectsReply(ev.From, m.Term, m.Seq) || n.forgedReply(m) || n.lostEntries(ev.From, m) {
+		if !n.expectsReply(ev.From, m.Term, m.Seq) || n.forgedReply(m) ||
+			n.lostEntries(ev.From, m) {
 			return nil
 		}
 	case *InstallSnapshotArgs:

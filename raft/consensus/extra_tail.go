@@ -43,7 +43,8 @@ func (n *Node) keepTail(index, size int) {
 		if p.link.state == sendingSnapshot {
 			has = p.link.snapshot.Index
 		}
-		if n.tailStart() <= has && has < start && n.sizeOf(has, index) <= max(size, n.cfg.TailBytes) {
+		if n.tailStart() <= has && has < start &&
+			n.sizeOf(has, index) <= max(size, n.cfg.TailBytes) {
 			start = has
 		}
 	}

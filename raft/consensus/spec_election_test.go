@@ -17,7 +17,8 @@ const (
 
 func (s *step) tick() {
 	was, is := s.was, s.is
-	s.must((is.ext.transfer.to != nobody) == (was.ext.transfer.to != nobody && is.now < was.ext.transfer.due),
+	s.must((is.ext.transfer.to != nobody) == (was.ext.transfer.to != nobody &&
+		is.now < was.ext.transfer.due),
 		"a transfer ends when it is due")
 	switch {
 	case was.role == Leader:
@@ -69,7 +70,8 @@ func (s *step) asksVoters(chosen func(id int) bool) {
 		}
 	}
 	s.must(slices.Equal(want, s.out.Messages), "exactly the voters without an answer are asked")
-	s.must(s.is.candidate.retryDue == s.is.now+s.is.cfg.Heartbeat, "they are asked again in a heartbeat")
+	s.must(s.is.candidate.retryDue == s.is.now+s.is.cfg.Heartbeat,
+		"they are asked again in a heartbeat")
 }
 
 func (s *step) voteRequest(from int, m *RequestVoteArgs, reply RequestVoteReply) {
@@ -157,7 +159,8 @@ func (s *step) voteReply(from int, m *RequestVoteReply) {
 	case quorum(denied):
 		s.must(s.steppedDown(), "a quorum of denials ends the round")
 	default:
-		s.must(s.unchanged() && is.candidate.votes[from] == was.candidate.votes[from], "an answer is recorded")
+		s.must(s.unchanged() && is.candidate.votes[from] == was.candidate.votes[from],
+			"an answer is recorded")
 	}
 }
 

@@ -54,7 +54,8 @@ func (s *step) appendRequest(from int, m *AppendEntriesArgs, reply AppendEntries
 		return
 	}
 	s.must(reply.Term == m.Term && reply.Seq == m.Seq && reply.Round == m.Round &&
-		reply.Match == is.follower.matched, "a reply names its request, and the matching part of the log")
+		reply.Match == is.follower.matched,
+		"a reply names its request, and the matching part of the log")
 	s.must(is.follower.leaderCommit == max(was.follower.leaderCommit, m.LeaderCommit) &&
 		is.commitIndex == max(was.commitIndex, min(is.follower.leaderCommit, is.follower.matched)),
 		"a follower commits what it shares of its leader's committed log")
@@ -65,7 +66,8 @@ func (s *step) appendRequest(from int, m *AppendEntriesArgs, reply AppendEntries
 	matches := prev < was.log.snapshotIndex || was.Term(prev) == m.PrevLogTerm
 	s.must((s.out.Err != nil) == (m.Acked && !matches) || was.out.Err != nil,
 		"exactly a server that lacks an acknowledged entry stops")
-	want := AppendEntriesReply{Term: m.Term, Seq: m.Seq, Round: m.Round, Match: was.follower.matched}
+	want := AppendEntriesReply{Term: m.Term, Seq: m.Seq, Round: m.Round,
+		Match: was.follower.matched}
 	end, differs := max(prev, was.log.snapshotIndex), false
 	for i := end - prev; matches && i < m.Entries.Count; i++ {
 		end++

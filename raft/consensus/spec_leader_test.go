@@ -22,7 +22,8 @@ func (s *step) leading(ev Event) {
 					p.link.leaving == leaving{is.log.lastIndex(), is.now, never},
 				"a peer leaves with the first configuration that lacks it")
 		} else if before == nil {
-			s.must(p.link.state == probing && p.mustSend && p.link.active && p.link.staleSeq == is.ext.lead.retiredSeq,
+			s.must(p.link.state == probing && p.mustSend && p.link.active &&
+				p.link.staleSeq == is.ext.lead.retiredSeq,
 				"a new peer is probed at once")
 		}
 		want = slices.DeleteFunc(want, func(id int) bool { return id == p.id })
@@ -31,7 +32,8 @@ func (s *step) leading(ev Event) {
 	if was.role != Leader {
 		s.must(l.termStart == was.log.lastIndex()+1 && l.durable == was.log.lastIndex() &&
 			l.heartbeatDue == is.now+is.cfg.Heartbeat && is.ext.lead.commitDue == never &&
-			is.ext.lead.quorumDue == is.now+is.cfg.ElectionTimeout, "a new leader begins with its old log")
+			is.ext.lead.quorumDue == is.now+is.cfg.ElectionTimeout,
+			"a new leader begins with its old log")
 		return
 	}
 	s.commits()
@@ -104,7 +106,8 @@ func (s *step) replyToLeader(from, term, seq int) (was, is *progress) {
 		s.seesTerm(term)
 	case was == nil || term != s.was.currentTerm || seq <= was.link.staleSeq:
 		s.must(s.unchanged() && (was == nil || is.matchIndex == was.matchIndex &&
-			is.link.round == was.link.round && is.link.active == was.link.active && is.nextIndex == was.nextIndex),
+			is.link.round == was.link.round && is.link.active == was.link.active &&
+			is.nextIndex == was.nextIndex),
 			"a reply to another term or progress, or from a stranger, is ignored")
 	case is != nil:
 		s.must(is.link.active || !was.link.active, "a reply never makes a peer inactive")
@@ -122,11 +125,14 @@ func (s *step) appendReply(was, is *progress, m *AppendEntriesReply) {
 		m.Seq > was.link.matchSeq {
 		s.must(is.link.state == probing && is.matchIndex == 0 && is.nextIndex == was.matchIndex+1 &&
 			is.link.lostIndex == was.matchIndex && is.link.leaving == was.link.leaving &&
-			is.link.staleSeq >= was.link.sender.LastSeq(), "a peer that has lost entries starts over")
+			is.link.staleSeq >= was.link.sender.LastSeq(),
+			"a peer that has lost entries starts over")
 		return
 	}
-	s.must(is.link.round == was.link.round && (m.Round <= was.link.round || m.Round > s.was.ext.lead.reads.round) ||
-		is.link.round == m.Round && was.link.round < m.Round && m.Round <= s.was.ext.lead.reads.round,
+	s.must(is.link.round == was.link.round && (m.Round <= was.link.round ||
+		m.Round > s.was.ext.lead.reads.round) ||
+		is.link.round == m.Round && was.link.round < m.Round &&
+			m.Round <= s.was.ext.lead.reads.round,
 		"a reply acknowledges a round that has begun")
 	next, match := was.nextIndex, max(was.matchIndex, m.Match)
 	if m.Success || was.link.state != probing || match > was.matchIndex && match+1 >= next {
@@ -189,7 +195,8 @@ func (s *step) commits() {
 				want = index
 			}
 		}
-		if want > was.commitIndex || p.id != is.cfg.ID && p.link.commitSent < min(want, matchIndex(is, p.id)) {
+		if want > was.commitIndex || p.id != is.cfg.ID &&
+			p.link.commitSent < min(want, matchIndex(is, p.id)) {
 			due = min(due, is.now+is.cfg.CommitDelay)
 		}
 	}
@@ -217,7 +224,8 @@ func (s *step) read(id uint64) {
 			is.ext.lead.reads.round == q.round, "a lease answers a read at once")
 		s.out.Reads = nil
 	default:
-		s.must(is.ext.lead.reads.round == q.roundSent+1, "a read waits for a round that was not sent yet")
+		s.must(is.ext.lead.reads.round == q.roundSent+1,
+			"a read waits for a round that was not sent yet")
 		s.must(needsEntry == !s.sameLog(), "only the first read of an empty term appends an entry")
 		q.pending = append(q.pending, pendingRead{id: id, round: q.roundSent + 1})
 		if was.commitIndex >= l.termStart {
@@ -233,7 +241,8 @@ func (s *step) finishesReads() {
 			func(id int) bool { return id == is.cfg.ID || is.lead.peer(id).link.round >= r.round })
 	}
 	done := slices.DeleteFunc(slices.Clone(s.out.Reads), func(r ReadDone) bool { return !r.OK })
-	s.must(len(done)+len(is.ext.lead.reads.pending) == len(was.ext.lead.reads.pending), "a read waits, or is answered")
+	s.must(len(done)+len(is.ext.lead.reads.pending) == len(was.ext.lead.reads.pending),
+		"a read waits, or is answered")
 	if s.broken != "" || is.members() != was.members() {
 		return
 	}
@@ -245,7 +254,8 @@ func (s *step) finishesReads() {
 			s.must(confirmed(r) && done[i] == ReadDone{r.id, r.index, true},
 				"a read is answered only after a quorum has acknowledged its round")
 		} else {
-			s.must(is.ext.lead.reads.pending[i-len(done)] == r, "a read keeps the first index that it can get")
+			s.must(is.ext.lead.reads.pending[i-len(done)] == r,
+				"a read keeps the first index that it can get")
 		}
 	}
 }

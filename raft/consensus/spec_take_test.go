@@ -99,10 +99,12 @@ func (s *step) describesLog(p *progress, m *AppendEntriesArgs) {
 		m.LeaderCommit == n.commitIndex && p.link.commitSent == n.commitIndex &&
 		m.Round == n.ext.lead.reads.round,
 		"an append describes the leader")
-	s.must(m.Acked == (p.link.state == probing && p.link.lostIndex > 0 && m.PrevLogIndex <= p.link.lostIndex &&
+	s.must(m.Acked == (p.link.state == probing && p.link.lostIndex > 0 &&
+		m.PrevLogIndex <= p.link.lostIndex &&
 		n.members().votes(p.id)), "only a voter that has lost an entry is told to stop")
 	if m.Entries.Count == 0 {
-		s.must(m.PrevLogIndex == max(p.nextIndex-1, n.log.snapshotIndex), "a heartbeat precedes nextIndex")
+		s.must(m.PrevLogIndex == max(p.nextIndex-1, n.log.snapshotIndex),
+			"a heartbeat precedes nextIndex")
 		return
 	}
 	s.must(m.PrevLogIndex >= p.nextIndex-1 && p.link.state != sendingSnapshot,

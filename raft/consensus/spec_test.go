@@ -29,7 +29,8 @@ func beginStep(n *Node) *step {
 	if n.isCandidate() {
 		was.candidate.votes = maps.Clone(n.candidate.votes)
 	}
-	was.ext.lead.reads.pending, was.lead.peers = slices.Clone(n.ext.lead.reads.pending), slices.Clone(n.lead.peers)
+	was.ext.lead.reads.pending, was.lead.peers = slices.Clone(n.ext.lead.reads.pending),
+		slices.Clone(n.lead.peers)
 	for i, p := range was.lead.peers {
 		was.lead.peers[i] = new(*p)
 	}
@@ -171,13 +172,15 @@ func (s *step) anyRole() {
 			"a voter's timeout is in [T, 2T), and any other server's in [2T, 3T)")
 	}
 	if is.currentTerm > was.currentTerm && (is.leader == nobody || leads) {
-		s.must(is.follower.matched == 0 && is.follower.leaderCommit == 0 && is.ext.inbound.saving == nil &&
+		s.must(is.follower.matched == 0 && is.follower.leaderCommit == 0 &&
+			is.ext.inbound.saving == nil &&
 			heldAppends(is)+heldChunks(is) == 0, "what a leader has sent ends with its term")
 	}
 	if t := was.ext.transfer; t.to != nobody && is.ext.transfer.to == nobody {
 		s.must(s.out.Transferred != nil && is.ext.transfer.due == never &&
 			*s.out.Transferred == TransferDone{t.to, is.leader == t.to && is.role == Follower &&
-				s.timerReset() && is.follower.heardAt == is.now}, "a transfer succeeds if its target leads")
+				s.timerReset() && is.follower.heardAt == is.now},
+			"a transfer succeeds if its target leads")
 	}
 	if len(s.out.Apply) > 0 || is.out.Changed > 0 || s.out.Snapshot != nil {
 		s.configurationsOfLog()
@@ -193,7 +196,8 @@ func (s *step) configurationsOfLog() {
 	s.must(slices.EqualFunc(s.is.voters, s.is.members().sets(), slices.Equal),
 		"the voters are those of the latest configuration")
 	l, want := &s.is.log, s.is.ext.members.configs[1:]
-	s.must(s.is.ext.members.configs[0].index <= l.snapshotIndex, "the first configuration is the snapshot's")
+	s.must(s.is.ext.members.configs[0].index <= l.snapshotIndex,
+		"the first configuration is the snapshot's")
 	for i, e := range l.list() {
 		if !e.NoOp {
 			continue

@@ -13,7 +13,8 @@ import (
 
 // asInTheSkeleton gives the small controller the skeleton's package, signature and Raft.
 var asInTheSkeleton = strings.NewReplacer("package tinyctrler", "package shardctrler",
-	`"6.824/raft/rafttest/tinyraft"`, "", "tinyraft.NewRand()", "nil", ", pace ...tinyraft.Pace", "",
+	`"6.824/raft/rafttest/tinyraft"`, "", "tinyraft.NewRand()", "nil", ", pace ...tinyraft.Pace",
+	"",
 	"tinyraft.MakeSimulated", "raft.Make", ", r, pace...", "", "tinyraft.", "raft.")
 
 // The assignment, unlike the course, says whose the shards are when the last group has left. A

@@ -33,7 +33,7 @@ var solved = map[string]string{
 // a function before you add it.
 var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 	`.*:(String|Error|Unwrap|MarshalText|UnmarshalText|init)`,
-	`raft/(persister|storage).go:.*`,                              // the course hands out the Persister
+	`raft/(persister|storage).go:.*`,                              // the course hands these out
 	`raft/internal/(invariant|limits|operator|property|rules)/.*`, // parts of the suite
 	`raft/extra_simulator.go:NewCoursePersister`,
 	`raft/consensus/extra_members.go:Check`,
