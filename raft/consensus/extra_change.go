@@ -287,8 +287,8 @@ func (n *Node) appendMembers(c Configuration) {
 // endChange reports the result of the change in progress, if there is one.
 func (n *Node) endChange(err error) {
 	if n.ext.lead.change.active {
-		n.out.MembersChanged = append(n.out.MembersChanged, MembersChanged{n.ext.lead.change.id,
-			err})
+		done := MembersChanged{n.ext.lead.change.id, err}
+		n.out.MembersChanged = append(n.out.MembersChanged, done)
 		n.ext.lead.change = memberChange{}
 	}
 }

@@ -124,8 +124,8 @@ func (n *Node) sendChunks(p *progress) {
 		if !ok {
 			return
 		}
-		chunk, carries := next.Cut(l.snapshot.Data, min(l.sender.MessageSize(),
-			n.cfg.SnapshotChunk))
+		room := min(l.sender.MessageSize(), n.cfg.SnapshotChunk)
+		chunk, carries := next.Cut(l.snapshot.Data, room)
 		m := n.installSnapshotArgs(l.snapshot, chunk.Offset, chunk.Data)
 		m.Members, m.Seq = l.snapshot.Members, l.sender.Send(n.now, carries, len(chunk.Data))
 		n.send(p.id, m)
