@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"bytes"
 	"encoding/binary"
 	"iter"
 	"math/bits"
@@ -38,19 +37,6 @@ func EntriesOf(list ...Entry) (es Entries) {
 		es.Add(e)
 	}
 	return es
-}
-
-// join returns the entries of all parts. It copies them only if there are several parts.
-func join(parts iter.Seq[Entries]) (all Entries) {
-	encoded := make([][]byte, 0, 4)
-	for part := range parts {
-		all.Count, all.Encoded = all.Count+part.Count, part.Encoded
-		encoded = append(encoded, part.Encoded)
-	}
-	if len(encoded) > 1 {
-		all.Encoded = bytes.Join(encoded, nil)
-	}
-	return all
 }
 
 // ParseEntries returns the entries that are encoded in b, and whether b is well-formed.

@@ -31,7 +31,7 @@ func TestBlocksAreAList(t *testing.T) {
 	for range 600 {
 		from := r.IntN(len(list) + 1)
 		to := min(from+r.IntN(8), len(list))
-		shared, want := join(bs.parts(from, to)), EntriesOf(list[from:to]...)
+		shared, want := sliceOf(bs, from, to), EntriesOf(list[from:to]...)
 		require.Equal(t, want.Size(), bs.size(from, to))
 		switch r.IntN(12) {
 		case 0:
@@ -86,7 +86,7 @@ func TestCompactionFreesALargeBlock(t *testing.T) {
 	bs.append(EntriesOf(large, large, Entry{Term: 2}))
 	for position := 1; position <= 2; position++ {
 		rest := bs.from(position)
-		require.NotSame(t, &join(bs.parts(position, 3)).Encoded[0], &rest.list[0].encoded[0])
+		require.NotSame(t, &sliceOf(bs, position, 3).Encoded[0], &rest.list[0].encoded[0])
 	}
 }
 
@@ -98,3 +98,5 @@ func TestSmallBatchesBetweenLargeOnesWasteLittleMemory(t *testing.T) {
 	}
 	require.Less(t, bs.memory(), bs.bytes*11/10)
 }
+
+func sliceOf(bs blocks, from, to int) Entries { return (&log{entries: bs}).slice(from+1, to) }
