@@ -24,7 +24,7 @@ type inputVersions struct {
 	splits []Split
 	files  map[string]fingerprint.Fingerprint // by name
 	mapped map[int][]fingerprint.Fingerprint  // by map task: what its accepted attempt has read
-	stamps Stamps                             // of the files that are on this machine
+	stamps Stamps                             // the stamps of the inputs on this machine
 
 	undecoded map[string]bool // the cut files of which an earlier release has mapped plain bytes
 }

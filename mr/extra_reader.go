@@ -105,7 +105,7 @@ func (w *worker) readOpenPiece(t *Task, piece Piece, f store.Source,
 		}
 	}
 	t.Count("map input bytes", int64(size))
-	return version.Check(f) // it may have been overwritten while it was read
+	return version.Check(f) // the file may have been overwritten while it was read
 }
 
 // pieceRecords returns the records of a piece of the file f. Decoding can't begin in the middle of

@@ -98,8 +98,8 @@ func (b *statusBoard) update(t *tasks.Table, tick time.Duration) {
 	}
 }
 
-// publish updates the status board and then, if the job is over, sets its outcome. So whoever sees
-// the end also sees the final statistics.
+// publish updates the status board and then, if the job is over, sets its outcome. A caller that
+// sees the end then also sees the final statistics.
 func (c *Coordinator) publish() {
 	c.status.update(c.table, c.nextTick)
 	if c.table.Over() && !c.Done() {

@@ -26,7 +26,7 @@ func (n *Node) screenAnnouncedHeader(from caller, raw []byte) {
 		n.warnOfPeersClock(p, err)
 	case n.lacksParent(&h):
 		n.requestHeaders(p)
-	default: // the header is good whoever has sent it, but only p can say whether p has the block
+	default: // a header is valid from any sender, but only p can say whether p has the block
 		e, err := n.chain.AddHeader(&h, n.unixTime())
 		if err == nil && !n.chain.Complete(e) {
 			n.requestHeaders(p)

@@ -22,7 +22,7 @@ func TestFolderOfAMisspeltFirstStartOpens(t *testing.T) {
 	c.write("abc", 3)
 }
 
-// Whoever copies only the log and the snapshots leaves the mark behind.
+// A copy of only the log and the snapshots lacks the mark.
 func TestFolderWithoutItsMarkStillBelongsToItsService(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
