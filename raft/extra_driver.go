@@ -33,8 +33,8 @@ func newExtraDriver(d *driver, ps *Persister, record identity.Record) *extraDriv
 	rf.identity = Identity(record.ID())
 	rf.members, rf.membersAt = d.node.Members()
 	if size := record.InitialSize(); rf.membersAt == 0 && size > 0 && size != len(rf.peers) {
-		rf.logger.Warn("raft: the disk overrules the list of peers", "members", size,
-			"peers", len(rf.peers))
+		rf.logger.Warn("raft: the list of peers does not match the members on the disk",
+			"members", size, "peers", len(rf.peers))
 	}
 	checker := identity.NewChecker(record, d.node, rf.identityConfig(ps))
 	return &extraDriver{

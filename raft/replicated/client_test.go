@@ -61,6 +61,20 @@ func TestWrongNameOrTypesFailAtOnceEvenIfAServerIsDown(t *testing.T) {
 		stopThird()
 	}
 	c.write("d", 4)
+	c.awaitLog(`no such service: \"tall\"`)
+}
+
+func TestReadThatPanicsFailsAtOnce(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3)
+	c.start(0, 1, 2)
+	ctx := c.context()
+	_, err := dial(t, c.Service).Read(ctx, "panic")
+	require.ErrorContains(t, err, "an impossible read")
+	require.NotContains(t, err.Error(), "goroutine")
+	require.NoError(t, ctx.Err())
+	c.awaitLog("(*tally).Read")
+	c.write("abc", 3)
 }
 
 func TestClientNoticesThatItsServiceWasCreatedAnew(t *testing.T) {

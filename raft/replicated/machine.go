@@ -2,8 +2,8 @@ package replicated
 
 // A Machine is the state of a service, with the operations on it. Each server has its own, and
 // calls its methods one at a time, so it needs no lock. If Apply or Restore panics, that server
-// stops. After a panic in Read, the client retries until its context ends. If the function of
-// Capture fails, the server logs that, and its log grows.
+// stops. If Read panics, the server logs the stack and goes on, and the client gets an error. If
+// the function of Capture fails, the server logs that, and its log grows.
 //
 // Op and Result travel over the network, and are stored. Use numbers, strings, slices, maps and
 // structs with exported fields. Report a failed operation in its result as a string or a code: an

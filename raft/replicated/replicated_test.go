@@ -29,7 +29,12 @@ func (m *tally) Apply(text string) int {
 	return m.N
 }
 
-func (m *tally) Read(string) int { return m.N }
+func (m *tally) Read(text string) int {
+	if text == "panic" {
+		panic("an impossible read")
+	}
+	return m.N
+}
 
 func (m *tally) Capture() func() ([]byte, error) {
 	now := *m

@@ -93,7 +93,8 @@ func Resolve(stored *Record, config Config) (Record, error) {
 	return r, nil
 }
 
-const lostAdvice = "start the server on its latest disk, or replace it by one with a new ID"
+const lostAdvice = "start the server on its latest disk; without that, it can only be replaced " +
+	"by a new server"
 
 // InitialSize returns how many servers the cluster started with, or 0 if this server joined later.
 func (r *Record) InitialSize() int { return r.initialSize }

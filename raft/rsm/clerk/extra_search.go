@@ -25,6 +25,8 @@ func (ls *leaderSearch) noteFailure(c *call) error {
 	switch {
 	case errors.Is(c.err, labrpc.ErrClosed):
 		return c.err
+	case errors.Is(c.err, labrpc.ErrPanic) && ls.calls.request.Read: // so would any other server
+		return c.err
 	case errors.Is(c.err, labrpc.ErrNotSent) && ls.calls.sent == 1:
 		ls.calls.sent = 0
 		return fmt.Errorf("%w: %w", ErrRefused, c.err)
