@@ -19,6 +19,6 @@
 //	types.go     the vocabulary: ID, Attempt, Order
 //	table.go     the states: handing out a task, its completion, the death of its worker
 //	pick.go      which task a worker gets: locality (§3.4) and backup tasks (§3.6)
-//	failures.go  failed attempts, and lost outputs (§3.3)
-//	extra_*.go   faulty functions and disks, bad records (§4.6), hangs, the journal, statistics
+//	failures.go  outputs that are lost (§3.3), or can't be renamed
+//	extra_*.go   attempts that fail or hang, bad records (§4.6), the journal, statistics
 package tasks

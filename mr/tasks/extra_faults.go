@@ -7,6 +7,35 @@ import (
 
 // When to give up: attempts that fail because of the job's functions, or of the workers' disks.
 
+// Fail records that an attempt has failed. Its task becomes idle again, unless another attempt at
+// it is running. What else happens depends on the [FailureKind].
+func (t *Table) Fail(now time.Duration, id ID, a Attempt, f Failure) {
+	e := t.execution(id, a)
+	if e == nil {
+		t.stats.Stale++
+		return
+	}
+	name := e.worker
+	w := t.workers[name]
+	w.lastHeard = max(w.lastHeard, now)
+	t.stats.Failed++
+	t.abandonAttempt(w)
+	switch f.Kind {
+	case Lost:
+		for _, in := range f.Lost {
+			if redone := t.Redo(ID{Map, in.Map}, in.Attempt, f.Reason); redone {
+				t.stats.Redone++
+			}
+		}
+	case Storage:
+		t.writeFailed(now, id, w, f)
+	case Fatal:
+		t.failJob("%s: %s", t.cfg.Name(id), f.Reason)
+	default:
+		t.functionFailed(id, name, f)
+	}
+}
+
 // functionFaults counts the attempts at a task that the job's functions or input have failed.
 type functionFaults struct {
 	count   int      // without the panics at records that are now skipped
@@ -67,7 +96,10 @@ func (t *Table) writeFailed(now time.Duration, id ID, w *worker, f Failure) {
 	}
 }
 
-// writeSucceeded handles an attempt whose output worker w has written.
-func (t *Table) writeSucceeded(w *worker) {
-	w.health.cantWrite, t.writes = false, failingWrites{}
+// noteSuccess handles an attempt that is accepted. Its worker has written the output.
+func (t *Table) noteSuccess(e *execution) {
+	t.workers[e.worker].health.cantWrite, t.writes = false, failingWrites{}
+	if e.backup {
+		t.stats.BackupsWon++
+	}
 }

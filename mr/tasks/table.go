@@ -175,12 +175,9 @@ func (t *Table) Finish(now time.Duration, id ID, a Attempt,
 		t.stats.Stale++
 		return false
 	}
-	if e.backup {
-		t.stats.BackupsWon++
-	}
 	w := t.workers[e.worker]
 	w.lastHeard = max(w.lastHeard, now)
-	t.writeSucceeded(w)
+	t.noteSuccess(e)
 	t.phases[id.Phase].durations.add(now - e.started)
 	for _, e := range task.running { // all attempts end, not only the accepted one
 		t.workers[e.worker].busy = false

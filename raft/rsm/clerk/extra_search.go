@@ -69,9 +69,20 @@ func (ls *leaderSearch) handleBusyOrForeign(c *call) (handled bool) {
 	return asksAgain
 }
 
+// learn records what any answer says about the servers and the network.
+func (ls *leaderSearch) learn(c *call) {
+	ls.servers.answered(c.server, c.answer, ls.calls.request.Size+sizeOf(c.reply), c.took)
+	ls.servers.learn(c.answer.Voters)
+}
+
 // maxLeaderless is how long a request looks for a leader among the voters only. After that, it
 // also tries the servers that were removed from the cluster.
 const maxLeaderless = 2 * time.Second
+
+// roundOver reports whether this round has had all its attempts.
+func (ls *leaderSearch) roundOver() bool {
+	return ls.attempts >= ls.servers.roundSize(ls.known, ls.candidates)
+}
 
 // beginRound begins the next round. The client's list of voters may be out of date, and former
 // servers may be members again. So the round includes them if no server has answered in the last
@@ -105,6 +116,23 @@ func (ls *leaderSearch) pause() time.Duration {
 		pause += maxLeaderless // the leader may be encoding a huge reply in vain for each call
 	}
 	return pause
+}
+
+// Follow makes the client find servers that join later: see [Servers.Follow].
+func (c *Client[Op, Result]) Follow(dial func(number int) *labrpc.ClientEnd) {
+	c.servers.Follow(dial)
+}
+
+// Learn tells the client the numbers of servers that no reply may have named. It dials those that
+// it does not know with the function of Follow. Requests in progress use them, too.
+func (c *Client[Op, Result]) Learn(numbers []int) { c.servers.learn(numbers) }
+
+// Follow makes the client find servers that join later. It learns their numbers from replies, and
+// dial returns the end for calls to one of them, or nil if there is none.
+func (s *Servers) Follow(dial func(number int) *labrpc.ClientEnd) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.dial = dial
 }
 
 // learn dials the voters that the client does not know yet. Later requests use them. The client

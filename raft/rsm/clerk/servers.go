@@ -45,14 +45,6 @@ func New(ends []*labrpc.ClientEnd) *Servers {
 	}
 }
 
-// Follow makes the client find servers that join later. It learns their numbers from replies, and
-// dial returns the end for calls to one of them, or nil if there is none.
-func (s *Servers) Follow(dial func(number int) *labrpc.ClientEnd) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.dial = dial
-}
-
 // all returns the ends of the known servers.
 func (s *Servers) all() []*labrpc.ClientEnd {
 	s.mu.Lock()
