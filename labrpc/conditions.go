@@ -73,7 +73,7 @@ func (n *Network) ClearLink(from, to any) {
 }
 
 // Conditions returns the present conditions of the link from→to. Cut is also set if a
-// [Network.Partition] separates the two.
+// [Network.Partition] separates the two, or a [Layer] cuts the link for all methods.
 func (n *Network) Conditions(from, to any) Conditions {
 	p, f, t := n.policy.Load(), fmt.Sprint(from), fmt.Sprint(to)
 	c := *p.defaults
@@ -83,7 +83,8 @@ func (n *Network) Conditions(from, to any) Conditions {
 	if l != nil {
 		c = *l.conditions(p)
 	}
-	c.Cut = c.Cut || p.separated(f, t)
+	cuts := func(l *Layer) bool { return l.Cut && l.Selects(f, t, "") }
+	c.Cut = c.Cut || p.separated(f, t) || slices.ContainsFunc(p.layers, cuts)
 	return c
 }
 
@@ -173,6 +174,7 @@ type policy struct {
 	longDelays     bool
 	group          map[string]int // the groups of a partition, by name
 	groups         [][]string     // the members of each group that has any
+	layers         []*Layer
 	hooks          []*hook
 	observer       func(Event)
 }

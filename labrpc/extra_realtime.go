@@ -104,7 +104,7 @@ func (r *realTime) stop() {
 // perfect reports whether all messages arrive at once, unharmed and unobserved.
 func (p *policy) perfect() bool {
 	return p.ideal && p.links == 0 && !p.unreliable && !p.longReordering && p.group == nil &&
-		len(p.hooks) == 0 && p.observer == nil
+		len(p.layers) == 0 && len(p.hooks) == 0 && p.observer == nil
 }
 
 // shortcut passes a request straight to its handler if nothing could happen to it on the way. It

@@ -2,6 +2,7 @@ package labrpc
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -60,33 +61,39 @@ func (l *link) conditions(p *policy) *Conditions {
 	return p.defaults
 }
 
-// cut reports whether the link, with its conditions, is cut.
-func (l *link) cut(p *policy, c *Conditions) bool { return c.Cut || p.separated(l.from, l.to) }
+// isCut reports whether m is lost because its link, which has the conditions c, is cut.
+func (m *message) isCut(p *policy, c *Conditions) bool {
+	l := m.link()
+	return c.Cut || p.separated(l.from, l.to) || m.isCutByLayer(p)
+}
 
 // hold makes m wait on the link, which was on hold a moment ago. It reports false, and does not
 // keep m, if the link has been released since.
 func (l *link) hold(n *Network, m *message) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.conditions(n.policy.Load()).Hold {
+	if !l.keeps(m, n.policy.Load()) {
 		return false // release may have emptied l.held already, and would never deliver m
 	}
 	l.held = append(l.held, m)
 	return true
 }
 
-// release delivers the held messages of those links that are no longer on hold.
+// release delivers the messages that are held on these links, and need not wait any longer.
 func (n *Network) release(links ...*link) {
 	for _, l := range links {
-		if l.conditions(n.policy.Load()).Hold {
-			continue
-		}
+		var free []*message
 		l.mu.Lock()
-		held := l.held
-		l.held = nil
+		l.held = slices.DeleteFunc(l.held, func(m *message) bool {
+			if l.keeps(m, n.policy.Load()) {
+				return false
+			}
+			free = append(free, m)
+			return true
+		})
 		l.mu.Unlock()
-		if len(held) > 0 {
-			n.driver.resume(held)
+		if len(free) > 0 {
+			n.driver.resume(free)
 		}
 	}
 }

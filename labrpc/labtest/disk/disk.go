@@ -41,6 +41,7 @@ type drive struct {
 	rate             int       // bytes per second; 0 means unlimited
 	busyUntil        time.Time // when the writes queued behind the rate limit will have finished
 	hung             bool      // whether syncs and replacements block
+	drags            []Drag    // of injected faults
 	writesToFail     int       // number of upcoming writes that fail; negative means all
 	writesUntilCrash int       // countdown to a crash during a write; 0 means none
 	crashMode        CrashMode // mode of the scheduled crash

@@ -40,6 +40,38 @@ func (d *Disk) SetRate(bytesPerSecond int) {
 	d.busyUntil = time.Time{}
 }
 
+// A Drag slows a disk down, or makes it hang, without changing the disk's own settings. Of all
+// drags and those settings, the longest latency and the lowest rate count.
+type Drag struct {
+	Latency labrpc.Dist // see [Disk.SetLatency]
+	Rate    int         // see [Disk.SetRate]
+	Hangs   bool        // see [Disk.Hang]
+	Hit     func()      // called for each write that waits because of this drag
+}
+
+// SetDrags replaces the drags of the disk.
+func (d *Disk) SetDrags(drags ...Drag) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	before := d.slowestRate().Rate
+	d.drags = drags
+	if d.slowestRate().Rate != before {
+		d.busyUntil = time.Time{}
+	}
+}
+
+// slowestRate returns the drag with the lowest rate. That has no Hit if the rate is the disk's
+// own. The caller must hold d.mu.
+func (d *Disk) slowestRate() Drag {
+	slowest := Drag{Rate: d.rate}
+	for _, drag := range d.drags {
+		if drag.Rate > 0 && (slowest.Rate == 0 || drag.Rate < slowest.Rate) {
+			slowest = drag
+		}
+	}
+	return slowest
+}
+
 // Repair ends all faults of the disk. A slow write that has begun ends within a second.
 func (d *Disk) Repair() {
 	d.CrashAtWrite(0, Keep)
@@ -47,6 +79,7 @@ func (d *Disk) Repair() {
 	d.Hang(false)
 	d.SetLatency(labrpc.Dist{})
 	d.SetRate(0)
+	d.SetDrags()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.repairs++

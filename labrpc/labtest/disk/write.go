@@ -3,6 +3,7 @@ package disk
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -52,7 +53,10 @@ func (v *Volume) write(w Write, flushBytes int, apply func(*Write)) error {
 	var delay time.Duration
 	if w.Op != opAppend { // Appends are only buffered, so they never wait.
 		v.waitWhileHung()
-		delay = v.scheduleFlush(flushBytes)
+		var hit func()
+		if delay, hit = v.scheduleFlush(flushBytes); hit != nil {
+			hit()
+		}
 	}
 	wasDelayed := delay > 0
 	if wasDelayed {
@@ -83,10 +87,15 @@ func (v *Volume) waitWhileHung() {
 	d.mu.Lock()
 	d.hungWrites++
 	jitter := time.Duration(d.randFor("hang", d.hungWrites).IntN(int(maxJitter)))
-	events := d.events
+	events, drags := d.events, d.drags
 	d.mu.Unlock()
 
 	events.reportFault(faultHangDisk)
+	for _, drag := range drags {
+		if drag.Hangs {
+			drag.Hit()
+		}
+	}
 	for {
 		time.Sleep(baseInterval + jitter)
 		if !v.isHung() {
@@ -99,37 +108,51 @@ func (v *Volume) waitWhileHung() {
 func (v *Volume) isHung() bool {
 	v.disk.mu.Lock()
 	defer v.disk.mu.Unlock()
-	return v.disk.hung && v.epoch == v.disk.epoch
+	hangs := v.disk.hung || slices.ContainsFunc(v.disk.drags, func(d Drag) bool { return d.Hangs })
+	return hangs && v.epoch == v.disk.epoch
 }
 
 // scheduleFlush returns how long a write of size bytes takes. That time consists of the disk's
 // latency and, if its throughput is limited, the time to transfer this write and all earlier ones.
-// The transfer time is reserved, so that later writes queue behind this one.
-func (v *Volume) scheduleFlush(size int) time.Duration {
+// The transfer time is reserved, so that later writes queue behind this one. hit, if not nil, is
+// that of the drag which has caused the wait.
+func (v *Volume) scheduleFlush(size int) (delay time.Duration, hit func()) {
 	d := v.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	isInstant := d.latency.IsZero() && d.rate == 0
+	hasLatency := func(drag Drag) bool { return !drag.Latency.IsZero() }
+	narrowest := d.slowestRate()
+	isInstant := d.latency.IsZero() && narrowest.Rate == 0 &&
+		!slices.ContainsFunc(d.drags, hasLatency)
 	if isInstant || v.epoch != d.epoch {
-		return 0
+		return 0, nil
 	}
 
 	d.slowWrites++
 	r := d.randFor("latency", d.slowWrites)
-	delay := d.latency.Sample(r.Float64(), r.Float64())
-	if d.rate > 0 {
+	u1, u2 := r.Float64(), r.Float64()
+	delay = d.latency.Sample(u1, u2)
+	for _, drag := range d.drags {
+		if latency := drag.Latency.Sample(u1, u2); latency > delay {
+			delay, hit = latency, drag.Hit
+		}
+	}
+	if narrowest.Rate > 0 {
 		now := time.Now()
 		if d.busyUntil.Before(now) {
 			d.busyUntil = now
 		}
-		transferTime := time.Duration(float64(size) / float64(d.rate) * float64(time.Second))
-		d.busyUntil = d.busyUntil.Add(transferTime)
+		seconds := float64(size) / float64(narrowest.Rate)
+		d.busyUntil = d.busyUntil.Add(time.Duration(seconds * float64(time.Second)))
 		delay += d.busyUntil.Sub(now)
+		if hit == nil {
+			hit = narrowest.Hit
+		}
 	}
 
 	// Without jitter, a constant latency would often end at the same instant as another event.
 	jitter := time.Duration(r.IntN(int(time.Microsecond)))
-	return delay + jitter
+	return delay + jitter, hit
 }
 
 // finishWrite decides whether w succeeds, applies it, and calls the disk's callbacks. It runs

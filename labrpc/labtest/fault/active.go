@@ -5,7 +5,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"6.824/labrpc"
 	"6.824/labrpc/labtest/disk"
 )
 
@@ -20,7 +19,7 @@ type Active struct {
 	stage         Stage
 	operatedStage OperatedStage // the same value as stage, or nil if it is not an OperatedStage
 
-	hasFaults atomic.Bool // whether faults is not empty; lets Observe skip the lock
+	observes atomic.Bool // an active fault needs [Active.Observe] to count its hits
 
 	mu          sync.Mutex     // guards the fields below; never held during a call to the stage
 	faults      []*activeFault // in the order in which they began
@@ -28,7 +27,6 @@ type Active struct {
 	sentByLiars map[messageClass][]any // recent truthful messages, as material for [Active.Lie]
 	mistakes    map[string]*mistake    // each machine's current wrong disk or peer list
 	backups     map[string]disk.Image  // the latest backup, by machine
-	caused      labrpc.Conditions      // by one fault alone; appendHits reuses the memory
 }
 
 // An activeFault is a fault with the definition of its kind.
@@ -36,6 +34,9 @@ type activeFault struct {
 	*Fault
 	spec *kind
 }
+
+// needsEvents reports whether only the network's events show the hits of f.
+func (f *activeFault) needsEvents() bool { return f.spec.networkWide || f.spec.changesRoutes }
 
 // NewActive returns an empty set of faults that acts on s.
 func NewActive(s Stage) *Active {
@@ -83,7 +84,7 @@ func (a *Active) Begin(f *Fault) {
 	if !spec.instant {
 		a.mu.Lock()
 		a.faults = append(a.faults, &activeFault{Fault: f, spec: spec})
-		a.hasFaults.Store(true)
+		a.observes.Store(slices.ContainsFunc(a.faults, (*activeFault).needsEvents))
 		a.mu.Unlock()
 	}
 	a.stage.Count(BegunCounter(f.Kind))
@@ -122,7 +123,7 @@ func (a *Active) end(f *Fault) {
 		return
 	}
 	a.faults = slices.Delete(a.faults, i, i+1)
-	a.hasFaults.Store(len(a.faults) > 0)
+	a.observes.Store(slices.ContainsFunc(a.faults, (*activeFault).needsEvents))
 	a.mu.Unlock()
 
 	a.stage.Ended(*f)
@@ -157,8 +158,8 @@ func (a *Active) apply(f *Fault, updateMachine func(a *Active, f *Fault, node st
 func (a *Active) updateNetwork(f *Fault, hasQuorum bool) {
 	spec := kinds[f.Kind]
 	quorumChanged := f.Kind == KindQuorum
-	if spec.applyToLink != nil || quorumChanged {
-		a.stage.SetConditions(a.conditions())
+	if spec.affectsLink != nil || quorumChanged {
+		a.stage.SetLayers(a.layers())
 	}
 	if spec.networkWide || quorumChanged {
 		unreliable := !hasQuorum && a.hasKind(KindUnreliable)

@@ -25,7 +25,7 @@ type fakeStage struct {
 	paces      map[string]float64
 	twins      map[string]bool
 	disks      map[string]*disk.Disk
-	fold       func(from, to string) labrpc.Conditions
+	layers     []*labrpc.Layer
 	counts     map[string]int
 	did        []string // crashes and restarts, in order
 	record     []string // what began and ended
@@ -46,7 +46,6 @@ func newFakeStage(names ...string) *fakeStage {
 		})
 		s.paces[n] = 1
 	}
-	s.fold = func(from, to string) labrpc.Conditions { return Healthy }
 	s.a = NewActive(s)
 	return s
 }
@@ -76,9 +75,8 @@ func (s *fakeStage) Resume(node string)                { s.paused[node] = false 
 func (s *fakeStage) SetTwin(node string, up bool)      { s.twins[node] = up }
 func (s *fakeStage) SetPace(node string, pace float64) { s.paces[node] = pace }
 func (s *fakeStage) Disk(node string) *disk.Disk       { return s.disks[node] }
-func (s *fakeStage) SetConditions(fold func(from, to string) labrpc.Conditions) {
-	s.fold = fold
-}
+func (s *fakeStage) SetLayers(layers []*labrpc.Layer)  { s.layers = layers }
+func (s *fakeStage) Hit(f *Fault, _ string)            { s.Count(HitCounter(f.Kind)) }
 func (s *fakeStage) SetCourse(unreliable, longReordering bool) {
 	s.unreliable, s.longReordering = unreliable, longReordering
 }
@@ -99,11 +97,17 @@ func (s *fakeStage) begin(f Fault) (end func()) {
 	}
 }
 
+// isCut reports whether a layer cuts a link.
+func (s *fakeStage) isCut(from, to string) bool {
+	return slices.ContainsFunc(s.layers,
+		func(l *labrpc.Layer) bool { return l.Cut && l.Selects(from, to, "") })
+}
+
 // cuts lists the links among names that are cut.
 func (s *fakeStage) cuts(names ...string) (cut []string) {
 	for _, from := range names {
 		for _, to := range names {
-			if s.fold(from, to).Cut {
+			if s.isCut(from, to) {
 				cut = append(cut, from+to)
 			}
 		}
@@ -147,26 +151,17 @@ func TestKindsOfCuts(t *testing.T) {
 	}
 }
 
-func TestNetworkFaultsAreAFold(t *testing.T) {
+func TestAddedFaultsAreTheLastLayersAndReplaceNoDelay(t *testing.T) {
 	s := newFakeStage("a", "b")
-	slow, slower := labrpc.Exponential(time.Second), labrpc.Constant(time.Minute)
-	first := s.begin(Fault{Kind: "link", From: on("a"), To: on("b"),
-		Link: &labrpc.Conditions{DropRequest: 0.5, Delay: slow, Bandwidth: 100, Queue: 5}})
-	second := s.begin(Fault{Kind: "link", Nodes: on("a"),
-		Link: &labrpc.Conditions{DropRequest: 0.5, Delay: slower, Bandwidth: 200, Queue: 9,
-			Reorder: 0.1, ReorderBy: slow}})
-	hold := s.begin(Fault{Kind: "hold", From: on("a"), To: on("b")})
-	require.Equal(t, labrpc.Conditions{DropRequest: 0.75, Delay: slower, Bandwidth: 100, Queue: 5,
-		Reorder: 0.1, ReorderBy: slow, Hold: true}, s.fold("a", "b"))
-	require.Equal(t, labrpc.Conditions{DropRequest: 0.5, Delay: slower, Bandwidth: 200, Queue: 9,
-		Reorder: 0.1, ReorderBy: slow}, s.fold("b", "a"))
-	require.Equal(t, Healthy, s.fold("b", "client"))
-	second()
-	require.Equal(t, labrpc.Conditions{DropRequest: 0.5, Delay: slow, Bandwidth: 100, Queue: 5,
-		Hold: true}, s.fold("a", "b"))
-	first()
-	hold()
-	require.Equal(t, Healthy, s.fold("a", "b"))
+	added, own := labrpc.Conditions{DropReply: 0.1}, labrpc.Conditions{Delay: labrpc.Constant(1)}
+	s.begin(Fault{Kind: "link", Nodes: on("a"), Link: &added, Added: true})
+	end := s.begin(Fault{Kind: "link", Nodes: on("a"), Link: &own})
+	require.Equal(t, own, s.layers[0].Conditions)
+	require.Equal(t, Healthy.Delay, s.layers[0].Replaces)
+	require.Equal(t, added, s.layers[1].Conditions)
+	require.Zero(t, s.layers[1].Replaces)
+	end()
+	require.Len(t, s.layers, 1)
 }
 
 // Any subset of overlapping faults, ended in any order, leaves the world as it was, and while they
@@ -203,8 +198,8 @@ func TestFaultsOverlapAndEndInAnyOrder(t *testing.T) {
 				pace /= 4
 			}
 			require.Equal(t, pace, s.paces["a"])
-			require.Equal(t, is(6) || is(7), s.fold("a", "b").Cut)
-			require.Equal(t, is(6), s.fold("c", "b").Cut)
+			require.Equal(t, is(6) || is(7), s.isCut("a", "b"))
+			require.Equal(t, is(6), s.isCut("c", "b"))
 			if !s.down["c"] {
 				err := s.disks["c"].Open().Sync()
 				require.Equal(t, is(9), errors.Is(err, disk.ErrDisk))
@@ -214,7 +209,7 @@ func TestFaultsOverlapAndEndInAnyOrder(t *testing.T) {
 		require.Empty(t, s.a.List())
 		require.Empty(t, s.complaints)
 		require.Equal(t, map[string]bool{"a": false, "b": false, "c": false}, s.down)
-		require.Equal(t, Healthy, s.fold("a", "b"))
+		require.Empty(t, s.layers)
 		require.Equal(t, 1.0, s.paces["a"])
 		for range 10 {
 			require.NoError(t, s.disks["b"].Open().Sync())
@@ -336,69 +331,4 @@ func TestSenselessFaultIsComplainedOf(t *testing.T) {
 	require.Contains(t, s.complaints[0], `unknown name "z"`)
 	require.Empty(t, s.record)
 	require.Empty(t, s.counts)
-}
-
-func TestHitsAreMessagesThatAFaultReallyTouched(t *testing.T) {
-	soon := time.Unix(1, 0)
-	for _, x := range []struct {
-		f    Fault
-		e    labrpc.Event
-		want []string
-	}{
-		{Fault{Kind: "cut", From: on("a"), To: on("b")},
-			labrpc.Event{Kind: labrpc.Dropped, Why: "cut"}, on("cut")},
-		{Fault{Kind: "cut", From: on("b"), To: on("a")},
-			labrpc.Event{Kind: labrpc.Dropped, Why: "cut"}, nil},
-		{Fault{Kind: "cut", From: on("b"), To: on("a")},
-			labrpc.Event{Kind: labrpc.ReplyDropped, Reply: true, Why: "cut"}, on("cut")},
-		{Fault{Kind: "isolate", Nodes: on("b")}, labrpc.Event{Kind: labrpc.Dropped, Why: "cut"},
-			on("isolate")},
-		{Fault{Kind: "isolate", Nodes: on("c")}, labrpc.Event{Kind: labrpc.Dropped, Why: "cut"},
-			nil},
-		{Fault{Kind: "isolate", Nodes: on("b")},
-			labrpc.Event{Kind: labrpc.Dropped, Why: "no server"}, nil},
-		{Fault{Kind: "isolate", Nodes: on("b")}, labrpc.Event{Kind: labrpc.Delivered}, nil},
-		{Fault{Kind: "partition", Groups: [][]string{{"a"}, {"b"}}},
-			labrpc.Event{Kind: labrpc.Dropped, Why: "cut"}, on("partition")},
-		{Fault{Kind: "hold", Nodes: on("a")}, labrpc.Event{Kind: labrpc.Held}, on("hold")},
-		// the node, once
-		{Fault{Kind: "pause", Nodes: on("a")}, labrpc.Event{Kind: labrpc.Held}, on("pause")},
-		{Fault{Kind: "link", Nodes: on("a"), Link: &labrpc.Conditions{DropRequest: 0.1}},
-			labrpc.Event{Kind: labrpc.Dropped, Why: "drop"}, on("drop", "link")},
-		{Fault{Kind: "link", Nodes: on("a"), Link: &labrpc.Conditions{DropReply: 0.1}},
-			labrpc.Event{Kind: labrpc.Dropped, Why: "drop"}, nil},
-		{Fault{Kind: "link", Nodes: on("a"), Link: &labrpc.Conditions{DropReply: 0.1}},
-			labrpc.Event{Kind: labrpc.ReplyDropped, Reply: true, Why: "drop"}, on("drop", "link")},
-		{Fault{Kind: "link", Nodes: on("a"), Link: &labrpc.Conditions{Bandwidth: 1, Queue: 1}},
-			labrpc.Event{Kind: labrpc.Dropped, Why: "queue full"}, on("link", "queue")},
-		{Fault{Kind: "link", Nodes: on("a"), Link: &labrpc.Conditions{Duplicate: 0.1}},
-			labrpc.Event{Kind: labrpc.Duplicated, Due: soon}, on("duplicate", "link")},
-		{Fault{Kind: "link", Nodes: on("a"), Link: &labrpc.Conditions{Duplicate: 0.1}},
-			labrpc.Event{Kind: labrpc.Sent, Due: soon}, nil},
-		{Fault{Kind: "link", Nodes: on("a"), Link: &labrpc.Conditions{Reorder: 0.1}},
-			labrpc.Event{Kind: labrpc.Sent, Due: soon, Why: "reorder"}, on("link", "reorder")},
-		{Fault{Kind: "link", Nodes: on("a"), Link: &labrpc.Conditions{Delay: labrpc.Constant(1)}},
-			labrpc.Event{Kind: labrpc.Replied, Reply: true, Due: soon}, on("delay", "link")},
-		{Fault{Kind: "link", Nodes: on("a"), Link: &labrpc.Conditions{Delay: labrpc.Constant(1)}},
-			labrpc.Event{Kind: labrpc.Sent}, nil},
-	} {
-		s := newFakeStage("a", "b", "c")
-		end := s.begin(x.f)
-		e := x.e
-		e.From, e.To = "a", "b"
-		s.a.Observe(&e)
-		var hits []string
-		for _, name := range []string{"cut", "delay", "drop", "duplicate", "hold", "isolate",
-			"link", "partition", "pause", "queue", "reorder"} {
-			if s.counts["hit:"+name] > 0 {
-				require.Equal(t, 1, s.counts["hit:"+name])
-				hits = append(hits, name)
-			}
-		}
-		require.Equal(t, x.want, hits, "%v: %v", x.f, x.e)
-		end()
-		before := len(s.counts)
-		s.a.Observe(&e)
-		require.Len(t, s.counts, before)
-	}
 }

@@ -84,7 +84,7 @@ func (a *Active) Lie(m *labrpc.Message) (changed string) {
 	defer a.mu.Unlock()
 	earlier := a.sentByLiars[class]
 	for _, f := range a.faults {
-		if f.Kind != KindLie || !f.affectsLink(from, to) {
+		if f.Kind != KindLie || !f.selects(from, to) {
 			continue
 		}
 		description := falsify(m.Body, f.N, earlier)

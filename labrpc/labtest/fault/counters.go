@@ -17,71 +17,29 @@ func HitCounter(kind string) string { return "hit:" + kind }
 // a machine directly, without injecting a fault.
 func OwnCounter(kind string) string { return "own:" + kind }
 
-// countHit counts a hit of f on a machine. If the stage has a Hit method, counting is left to that
-// method, so that the stage can ignore faults such as the skew of a clock that is never read.
-func (a *Active) countHit(f *Fault, node string) {
-	if world, ok := a.stage.(interface{ Hit(kind, node string) }); ok {
-		world.Hit(f.Kind, node)
-	} else {
-		a.stage.Count(HitCounter(f.Kind))
-	}
-}
-
-// countHitIfUp is like countHit, but ignores a machine that is down.
+// countHitIfUp counts a hit of f on a machine, unless that is down.
 func (a *Active) countHitIfUp(f *Fault, node string) {
 	if a.stage.Up(node) {
-		a.countHit(f, node)
+		a.stage.Hit(f, node)
 	}
 }
 
-// Observe takes an event of the network, and increments "hit:KIND" for each active fault that may
-// have affected the message. For a fault of [KindLink] it also counts the effect, as in
-// "hit:drop", "hit:duplicate", "hit:reorder", "hit:delay" or "hit:queue".
+// Observe takes an event of the network, and counts a hit for each active fault that has affected
+// the message through a network-wide mode or a wrong route. The other faults of the network count
+// their hits as layers. One of [KindLink] also counts the effect, as in "hit:drop",
+// "hit:duplicate", "hit:reorder", "hit:delay" or "hit:queue".
 func (a *Active) Observe(e *labrpc.Event) {
-	if !a.hasFaults.Load() {
+	if !a.observes.Load() {
 		return
 	}
 	switch e.Kind {
-	case labrpc.Sent, labrpc.Replied, labrpc.Dropped, labrpc.ReplyDropped, labrpc.Duplicated,
-		labrpc.Held:
-		var room [8]string // on the stack
-		for _, hit := range a.appendHits(room[:0], e) {
-			a.stage.Count(HitCounter(hit))
+	case labrpc.Sent, labrpc.Replied, labrpc.Dropped, labrpc.ReplyDropped, labrpc.Duplicated:
+		for _, f := range a.snapshot() {
+			if isHitByModeOrRoute(f.Fault, e) {
+				a.stage.Hit(f.Fault, "")
+			}
 		}
 	}
-}
-
-// appendHits appends the kinds of faults, and the effects, that [Active.Observe] counts for e.
-func (a *Active) appendHits(hits []string, e *labrpc.Event) []string {
-	from, to := e.From, e.To
-	if e.Reply { // From and To name the caller and the server, even in a reply.
-		from, to = to, from
-	}
-
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	// A fault of [KindQuorum] exempts some links from other faults.
-	shielded := isShielded(a.quorumLocked(), from, to)
-	for _, f := range a.faults {
-		if isHitByModeOrRoute(f.Fault, e) {
-			hits = append(hits, f.Kind)
-		}
-		if f.spec.applyToLink == nil || shielded {
-			continue
-		}
-
-		a.caused = labrpc.Conditions{}
-		f.spec.applyToLink(f.Fault, from, to, &a.caused)
-		withEffects := appendEffects(hits, &a.caused, e)
-		if len(withEffects) == len(hits) {
-			continue
-		}
-		if f.Kind == KindLink {
-			hits = withEffects
-		}
-		hits = append(hits, f.Kind)
-	}
-	return hits
 }
 
 // isHitByModeOrRoute reports whether f has affected the message of e through a network-wide mode
@@ -99,35 +57,4 @@ func isHitByModeOrRoute(f *Fault, e *labrpc.Event) bool {
 		return e.Kind == labrpc.Sent && e.To == f.Nodes[0] && Among(f.From, e.From)
 	}
 	return false
-}
-
-// appendEffects appends the effects that the conditions c may have had on the message of e.
-func appendEffects(effects []string, c *labrpc.Conditions, e *labrpc.Event) []string {
-	addIf := func(applies bool, effect string) {
-		if applies {
-			effects = append(effects, effect)
-		}
-	}
-	switch e.Kind {
-	case labrpc.Dropped, labrpc.ReplyDropped:
-		dropRate := c.DropRequest
-		if e.Reply {
-			dropRate = c.DropReply
-		}
-		addIf(e.Why == "cut" && c.Cut, "cut")
-		addIf(e.Why == "drop" && dropRate > 0, "drop")
-		addIf(e.Why == "queue full" && c.Queue > 0, "queue")
-	case labrpc.Duplicated:
-		addIf(c.Duplicate > 0, "duplicate")
-	case labrpc.Held:
-		addIf(c.Hold, "hold")
-	case labrpc.Sent, labrpc.Replied:
-		// The network publishes these events after it has decided when the message arrives.
-		willArrive := !e.Due.IsZero()
-		if willArrive {
-			addIf(e.Why == "reorder" && c.Reorder > 0, "reorder")
-			addIf(!c.Delay.IsZero() || c.Bandwidth > 0, "delay")
-		}
-	}
-	return effects
 }

@@ -18,14 +18,14 @@ var diskKinds = map[string]*kind{
 			}
 			return nil
 		},
-		begin: (*Active).updateDiskSpeed,
-		end:   (*Active).updateDiskSpeed,
+		begin: (*Active).updateDrags,
+		end:   (*Active).updateDrags,
 	},
 	KindHangDisk: {
 		doc:    "these nodes' disks make nothing durable until the end, and report no error",
 		fields: []fieldUse{required(fieldNodes)},
-		begin:  (*Active).updateDiskHang,
-		end:    (*Active).updateDiskHang,
+		begin:  (*Active).updateDrags,
+		end:    (*Active).updateDrags,
 	},
 	KindFailWrites: {
 		doc: "these nodes' next n writes fail (-1: all); at the end the disk works " +
@@ -62,21 +62,17 @@ var diskKinds = map[string]*kind{
 	},
 }
 
-// updateDiskSpeed applies the most recent active slowdisk fault to a machine's disk. Without such
-// a fault, it restores full speed.
-func (a *Active) updateDiskSpeed(_ *Fault, node string) {
-	var latest Fault
-	for _, f := range a.faultsOn(node, KindSlowDisk) {
-		latest = *f
+// updateDrags gives a machine's disk the active faults that make it slow, or make it hang.
+func (a *Active) updateDrags(_ *Fault, node string) {
+	var drags []disk.Drag
+	for _, f := range append(a.faultsOn(node, KindSlowDisk), a.faultsOn(node, KindHangDisk)...) {
+		drag := disk.Drag{Hangs: f.Kind == KindHangDisk, Hit: func() { a.stage.Hit(f, node) }}
+		if f.Kind == KindSlowDisk {
+			drag.Latency, drag.Rate = f.Latency, f.Rate
+		}
+		drags = append(drags, drag)
 	}
-	a.watchedDisk(node).SetLatency(latest.Latency)
-	a.watchedDisk(node).SetRate(latest.Rate)
-}
-
-// updateDiskHang makes a machine's disk hang if a hangdisk fault is active. Otherwise it lets the
-// disk continue.
-func (a *Active) updateDiskHang(_ *Fault, node string) {
-	a.watchedDisk(node).Hang(a.hasFault(node, KindHangDisk))
+	a.stage.Disk(node).SetDrags(drags...)
 }
 
 // repairDisk lets a machine's writes succeed again, unless another failwrites fault is active.
@@ -110,10 +106,11 @@ func (a *Active) watchedDisk(node string) *disk.Disk {
 // recordDiskHit records that a disk fault of the given kind affected a write. It runs on the
 // writing goroutine, before any crash that the fault causes.
 func (a *Active) recordDiskHit(node, kind string) {
-	if !a.hasFault(node, kind) {
-		return // The scenario caused this through the disk's own methods, not with a fault.
+	faults := a.faultsOn(node, kind)
+	if len(faults) == 0 || kind == KindSlowDisk || kind == KindHangDisk {
+		return // The scenario has used the disk's own methods, or a drag has counted the hit.
 	}
-	a.stage.Count(HitCounter(kind))
+	a.stage.Hit(faults[len(faults)-1], node) // The last one has set the disk's count of writes.
 	a.updateNode(node, func(state *nodeState) {
 		switch kind {
 		case KindFailWrites:

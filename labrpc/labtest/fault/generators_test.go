@@ -12,7 +12,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/labrpc"
 	"6.824/labrpc/labtest/disk"
 )
 
@@ -48,7 +47,7 @@ func mostDown(s Schedule, nodes []string) (most int) {
 			if f.Kind == "backup" || f.Kind == "misroute" {
 				continue
 			}
-			if f.At > at.At || over || f.Kind == "slowdisk" || kinds[f.Kind].applyToLink != nil ||
+			if f.At > at.At || over || f.Kind == "slowdisk" || kinds[f.Kind].affectsLink != nil ||
 				f.Kind == "skew" {
 				continue
 			}
@@ -138,12 +137,8 @@ func TestGeneratorsDoWhatTheirNamesSay(t *testing.T) {
 
 // hears says whom a node hears in a partition, itself included.
 func hears(f Fault, nodes []string, node string) (all []string) {
-	effect := func(from, to string, c *labrpc.Conditions) {
-		cutBetweenGroups(&f, from, to, c)
-	}
 	for _, from := range nodes {
-		var c labrpc.Conditions
-		if effect(from, node, &c); !c.Cut {
+		if !f.separates(from, node) {
 			all = append(all, from)
 		}
 	}

@@ -71,10 +71,10 @@ type kind struct {
 	// check, if not nil, validates the values of the fields.
 	check func(*Fault) error
 
-	// applyToLink, if not nil, applies a fault to the conditions of the link between two nodes. It
-	// is called for every link whenever a fault begins or ends. It is also called for each
-	// message, to find out whether the fault affected that message.
-	applyToLink func(f *Fault, from, to string, c *labrpc.Conditions)
+	// affectsLink, if not nil, reports whether a fault applies to the link between two nodes. Such
+	// a link gets the given conditions, or else those of [Fault.Link].
+	affectsLink func(f *Fault, from, to string) bool
+	conditions  labrpc.Conditions
 	// begin and end, if not nil, are called for each machine in Fault.Nodes, after the fault has
 	// been added to or removed from the active faults.
 	begin, end func(a *Active, f *Fault, node string)

@@ -95,7 +95,7 @@ func (a *Active) crash(f *Fault, node string) {
 		}
 	})
 	if isUp {
-		a.stage.Count(HitCounter(f.Kind))
+		a.stage.Hit(f, node)
 		a.stage.Crash(node, f.crashMode())
 	}
 }

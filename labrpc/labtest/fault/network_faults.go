@@ -13,35 +13,43 @@ import (
 // short, random time.
 var Healthy = labrpc.Conditions{Delay: labrpc.Uniform(100*time.Microsecond, 2*time.Millisecond)}
 
+// cutOff holds the conditions of a link that loses all messages.
+var cutOff = labrpc.Conditions{Cut: true}
+
 // networkKinds defines the faults that lose, delay or block messages.
 var networkKinds = map[string]*kind{
 	KindPartition: {
 		doc: "no message gets from one group to another; a node that is in several " +
 			"groups reaches all of them, and a node that is in none reaches everybody",
 		fields:      []fieldUse{required(fieldGroups)},
-		applyToLink: cutBetweenGroups,
+		affectsLink: (*Fault).separates,
+		conditions:  cutOff,
 	},
 	KindCut: {
 		doc: "no message gets from the senders to the receivers; the other direction " +
 			"still works",
 		fields:      []fieldUse{required(fieldFrom), required(fieldTo)},
-		applyToLink: cutLink,
+		affectsLink: (*Fault).selects,
+		conditions:  cutOff,
 	},
 	KindIsolate: {
 		doc:         "these nodes can neither send nor receive",
 		fields:      []fieldUse{required(fieldNodes)},
-		applyToLink: cutLink,
+		affectsLink: (*Fault).selects,
+		conditions:  cutOff,
 	},
 	KindClients: {
 		doc:         "these nodes are cut off from the clients, but not from other nodes",
 		fields:      []fieldUse{required(fieldNodes)},
-		applyToLink: cutClientLink,
+		affectsLink: (*Fault).leadsToClient,
+		conditions:  cutOff,
 	},
 	KindHold: {
 		doc: "messages on the selected links are held until the end, and then " +
 			"delivered in order",
 		selectsLinks: true,
-		applyToLink:  holdLink,
+		affectsLink:  (*Fault).selects,
+		conditions:   labrpc.Conditions{Hold: true},
 	},
 	KindLink: {
 		doc: "messages on the selected links are lost, duplicated, delayed or " +
@@ -49,7 +57,7 @@ var networkKinds = map[string]*kind{
 		selectsLinks: true,
 		fields:       []fieldUse{required(fieldConditions)},
 		check:        checkConditions,
-		applyToLink:  degradeLink,
+		affectsLink:  (*Fault).selects,
 	},
 	KindUnreliable: {
 		doc: "the network is the course's unreliable one: messages are lost, " +
@@ -62,8 +70,8 @@ var networkKinds = map[string]*kind{
 	},
 }
 
-// affectsLink reports whether f selects the link that carries messages from one node to another.
-func (f *Fault) affectsLink(from, to string) bool {
+// selects reports whether f names the link that carries messages from one node to another.
+func (f *Fault) selects(from, to string) bool {
 	if from == to {
 		return false
 	}
@@ -73,78 +81,25 @@ func (f *Fault) affectsLink(from, to string) bool {
 	return Among(f.From, from) && Among(f.To, to)
 }
 
-// cutLink cuts the link if f selects it.
-func cutLink(f *Fault, from, to string, c *labrpc.Conditions) {
-	if f.affectsLink(from, to) {
-		c.Cut = true
-	}
+// leadsToClient reports whether a link connects a client and one of f.Nodes.
+func (f *Fault) leadsToClient(from, to string) bool {
+	return (IsClient(from) && Among(f.Nodes, to)) || (IsClient(to) && Among(f.Nodes, from))
 }
 
-// holdLink makes the link hold back its messages if f selects it.
-func holdLink(f *Fault, from, to string, c *labrpc.Conditions) {
-	if f.affectsLink(from, to) {
-		c.Hold = true
-	}
-}
-
-// degradeLink adds the conditions of f to the link if f selects it.
-func degradeLink(f *Fault, from, to string, c *labrpc.Conditions) {
-	if f.affectsLink(from, to) {
-		addConditions(c, f.Link)
-	}
-}
-
-// cutClientLink cuts the link if it connects a client and one of f.Nodes.
-func cutClientLink(f *Fault, from, to string, c *labrpc.Conditions) {
-	fromClient := IsClient(from) && Among(f.Nodes, to)
-	toClient := IsClient(to) && Among(f.Nodes, from)
-	if fromClient || toClient {
-		c.Cut = true
-	}
-}
-
-// cutBetweenGroups cuts the link if both of its ends are in f.Groups, but share no group.
-func cutBetweenGroups(f *Fault, from, to string, c *labrpc.Conditions) {
+// separates reports whether both ends of a link are in f.Groups, but share no group.
+func (f *Fault) separates(from, to string) bool {
 	var senderListed, receiverListed bool
 	for _, group := range f.Groups {
 		hasSender := Among(group, from)
 		hasReceiver := Among(group, to)
 		if hasSender && hasReceiver {
-			return
+			return false
 		}
 		senderListed = senderListed || hasSender
 		receiverListed = receiverListed || hasReceiver
 	}
-	if senderListed && receiverListed {
-		c.Cut = true
-	}
+	return senderListed && receiverListed
 }
-
-// addConditions merges extra into c. Probabilities combine like those of independent events. The
-// delays of extra replace those of c, and the smaller bandwidth applies.
-func addConditions(c, extra *labrpc.Conditions) {
-	c.DropRequest = probabilityOfEither(c.DropRequest, extra.DropRequest)
-	c.DropReply = probabilityOfEither(c.DropReply, extra.DropReply)
-	c.Duplicate = probabilityOfEither(c.Duplicate, extra.Duplicate)
-	if extra.Reorder > 0 {
-		c.Reorder = probabilityOfEither(c.Reorder, extra.Reorder)
-		c.ReorderBy = extra.ReorderBy
-	}
-	if !extra.Delay.IsZero() {
-		c.Delay = extra.Delay
-	}
-	c.Cut = c.Cut || extra.Cut
-	c.Hold = c.Hold || extra.Hold
-
-	// A bandwidth of zero is unlimited.
-	if extra.Bandwidth > 0 && (c.Bandwidth == 0 || extra.Bandwidth < c.Bandwidth) {
-		c.Bandwidth = extra.Bandwidth
-		c.Queue = extra.Queue
-	}
-}
-
-// probabilityOfEither returns the probability that at least one of two independent events occurs.
-func probabilityOfEither(p, q float64) float64 { return p + (q - p*q) }
 
 // checkConditions validates the conditions of a link fault.
 func checkConditions(f *Fault) error {
@@ -163,27 +118,42 @@ func checkConditions(f *Fault) error {
 	return nil
 }
 
-// conditions returns a function that computes the conditions of any link, by applying the
-// currently active faults to [Healthy].
-func (a *Active) conditions() func(from, to string) labrpc.Conditions {
+// layers returns a layer for each active fault of links. The user's faults come last, so that they
+// are credited only with the messages that the scenario's faults have left alone.
+func (a *Active) layers() []*labrpc.Layer {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	var linkFaults []*activeFault
+	var own, added []*labrpc.Layer
 	for _, f := range a.faults {
-		if f.spec.applyToLink != nil {
-			linkFaults = append(linkFaults, f)
+		switch {
+		case f.spec.affectsLink == nil:
+		case f.Added:
+			added = append(added, a.layerOf(f, nil))
+		default:
+			layer := a.layerOf(f, a.quorumLocked())
+			layer.Replaces = Healthy.Delay // A scenario states the whole latency of a link.
+			own = append(own, layer)
 		}
 	}
-	quorum := a.quorumLocked()
+	return append(own, added...)
+}
 
-	return func(from, to string) labrpc.Conditions {
-		conditions := Healthy
-		shielded := isShielded(quorum, from, to)
-		for _, f := range linkFaults {
-			if !shielded || f.Added {
-				f.spec.applyToLink(f.Fault, from, to, &conditions)
+// layerOf returns the layer of a fault. It spares the links that a quorum shields.
+func (a *Active) layerOf(f *activeFault, quorum []string) *labrpc.Layer {
+	layer := &labrpc.Layer{
+		Conditions: f.spec.conditions,
+		Selects: func(from, to, _ string) bool {
+			return f.spec.affectsLink(f.Fault, from, to) && !isShielded(quorum, from, to)
+		},
+		Hit: func(effect string) {
+			a.stage.Hit(f.Fault, "")
+			if f.Kind == KindLink {
+				a.stage.Count(HitCounter(effect))
 			}
-		}
-		return conditions
+		},
 	}
+	if f.Kind == KindLink {
+		layer.Conditions = *f.Link
+	}
+	return layer
 }

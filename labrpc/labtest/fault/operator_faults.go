@@ -158,7 +158,7 @@ func (a *Active) mixUpPeers(f *Fault, node string) {
 	if registered == nil {
 		return
 	}
-	a.countHit(f, node)
+	a.stage.Hit(f, node)
 	a.operatedStage.Reboot(node, func() string {
 		a.operatedStage.SetPeers(node, f.To)
 		return ""

@@ -209,7 +209,7 @@ func TestEveryKindIsDocumented(t *testing.T) {
 	for _, name := range Kinds() {
 		require.NotEmpty(t, kinds[name].doc, name)
 		require.NotContains(t, KindDoc(name), "\n", name)
-		require.True(t, kinds[name].applyToLink != nil || kinds[name].begin != nil ||
+		require.True(t, kinds[name].affectsLink != nil || kinds[name].begin != nil ||
 			kinds[name].changesRoutes ||
 			kinds[name].networkWide || kinds[name].byzantine || IsStall(Fault{Kind: name}), name)
 	}

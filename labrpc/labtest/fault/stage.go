@@ -34,8 +34,8 @@ type Stage interface {
 	// SetTwin starts or crashes a second machine with the identity of node. It is idempotent.
 	SetTwin(node string, up bool)
 
-	// SetConditions sets the conditions of every link until the next call.
-	SetConditions(func(from, to string) labrpc.Conditions)
+	// SetLayers puts the faults of links into effect, until the next call.
+	SetLayers([]*labrpc.Layer)
 	// SetCourse sets the two network-wide modes of the MIT course's tests: unreliable drops and
 	// delays messages, and longReordering delays most replies for a long time.
 	SetCourse(unreliable, longReordering bool)
@@ -44,6 +44,8 @@ type Stage interface {
 	Began(Fault)
 	// Ended records the end of a fault.
 	Ended(Fault)
+	// Hit records that a fault has affected a machine or a write of it, or a message if node is "".
+	Hit(f *Fault, node string)
 	// Count increments a counter of the run.
 	Count(counter string)
 	// Complain reports an error in a fault, such as the name of an unknown machine.

@@ -21,8 +21,7 @@ type directFaults struct {
 	w *World
 
 	mu    sync.Mutex
-	shown []shownFault               // the faults that have begun and not ended
-	links map[link]labrpc.Conditions // what the simulator itself has set; only in traced runs
+	shown []shownFault // the faults that have begun and not ended
 }
 
 // A shownFault is a fault in the trace, with the link, hook or disk that has it.
@@ -59,25 +58,13 @@ func (d *directFaults) ModesSet(unreliable, longReordering bool) {
 	note(longReordering, fault.KindLongReordering)
 }
 
-// expectLink announces that the simulator is about to set the conditions of l.
-func (d *directFaults) expectLink(l link, c labrpc.Conditions) {
-	if d.w.Traced() {
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		d.links[l] = c
-	}
-}
-
 // LinkSet shows conditions that the scenario has set, if they are worse than healthy ones.
 func (d *directFaults) LinkSet(from, to string, conditions any) {
 	if !d.w.Traced() {
 		return
 	}
 	l, c := link{from, to}, conditions.(labrpc.Conditions)
-	d.mu.Lock()
-	isExpected := c == d.links[l]
-	d.mu.Unlock()
-	if !isSlower(c.Delay, fault.Healthy.Delay) {
+	if !isSlower(c.Delay, d.w.cluster.links.healthy.Delay) {
 		c.Delay = labrpc.Dist{}
 	}
 	f := fault.Fault{Kind: fault.KindLink, From: []string{from}, To: []string{to}, Link: &c}
@@ -85,7 +72,7 @@ func (d *directFaults) LinkSet(from, to string, conditions any) {
 		f.Kind, f.Link = fault.KindCut, nil
 	}
 	d.end(l)
-	if !isExpected && c != (labrpc.Conditions{}) {
+	if c != (labrpc.Conditions{}) {
 		d.begin(l, f)
 	}
 }

@@ -55,18 +55,19 @@ func (m *Machine) markUsed(f facilities) {
 // hasUsed reports whether a process of the machine has used one of the facilities.
 func (m *Machine) hasUsed(f facilities) bool { return facilities(m.used.Load())&f != 0 }
 
-// A hit identifies a fault that began on a machine. It is counted once it can affect the code.
+// A hit is the effect of a fault on a machine or, if that is nil, on a message. It is counted once
+// the code can notice it.
 type hit struct {
-	kind    string
+	fault   *fault.Fault
 	machine *Machine
 }
 
-// Hit counts a fault of the given kind as a hit on a machine. If the machine's code has not used
-// the affected facility yet, counting is deferred until the first use.
-func (s stage) Hit(kind, node string) {
-	h := hit{kind: kind, machine: s.w.Machine(node)}
+// Hit counts a hit of a fault. If the machine's code has not used the affected facility yet,
+// counting is deferred until the first use.
+func (s stage) Hit(f *fault.Fault, node string) {
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
+	h := hit{fault: f, machine: s.w.cluster.machines[node]}
 	if !s.w.countIfEffective(h) {
 		s.w.counters.pendingHits = append(s.w.counters.pendingHits, h)
 	}
@@ -75,23 +76,19 @@ func (s stage) Hit(kind, node string) {
 // countIfEffective counts h if the machine's code uses a facility that the fault affects, and
 // reports whether h was counted. The caller must hold w.mu.
 func (w *World) countIfEffective(h hit) (isEffective bool) {
-	switch h.kind {
+	switch h.fault.Kind {
 	case fault.KindSkew:
 		isEffective = h.machine.hasUsed(usesClock | usesTimers)
 	case fault.KindPause: // A pause also delays the messages on the machine's links.
-		touchesMachine := func(l link) bool {
-			return l.from == h.machine.name ||
-				l.to == h.machine.name
-		}
 		isEffective = h.machine.hasUsed(usesGate) ||
-			slices.ContainsFunc(w.cluster.links.known, touchesMachine)
+			slices.Contains(w.cluster.links.senders(), h.machine.name)
 	case fault.KindWrongPeers:
 		isEffective = h.machine.hasUsed(usesPeers)
 	default:
 		isEffective = true
 	}
 	if isEffective {
-		w.counters.values[fault.HitCounter(h.kind)]++
+		w.counters.values[fault.HitCounter(h.fault.Kind)]++
 	}
 	return isEffective
 }

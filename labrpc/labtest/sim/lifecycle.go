@@ -190,6 +190,7 @@ func (m *Machine) halt() {
 		m.twin.halt()
 	}
 	m.disk.Hang(false) // A process that is blocked on its disk could not stop.
+	m.disk.SetDrags()
 	m.callPendingStop()
 	if p, stop := m.kill(); stop != nil {
 		close(p.done)

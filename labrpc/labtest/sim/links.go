@@ -1,6 +1,10 @@
 package sim
 
 import (
+	"cmp"
+	"maps"
+	"slices"
+
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/fault"
 )
@@ -8,76 +12,88 @@ import (
 // A link is a one-way connection between two named machines or clients.
 type link struct{ from, to string }
 
-// links holds the conditions, such as loss and delay, of all links in use. They are recomputed
-// from the active faults whenever a fault begins or ends, a machine is paused or resumed, or a
-// link is first used. Faults may therefore overlap and end in any order.
+// links holds what the faults do to the network. Each fault is a layer on top of the conditions
+// that the scenario has set, so faults may overlap and end in any order.
 type links struct {
-	known        []link                                  // all links, in order of first use
-	current      map[link]labrpc.Conditions              // the conditions last set on the network
-	conditionsOf func(from, to string) labrpc.Conditions // applies the active faults to a link
-	delay        labrpc.Dist                             // if not zero, the delay of healthy links
+	known   map[link]bool     // all links in use, in both directions
+	layers  []*labrpc.Layer   // of the active faults
+	healthy labrpc.Conditions // of a link, unless the scenario sets others
 }
 
-// registerLink starts tracking both links between a and b, and applies the active faults to them.
-// It skips links that are already known.
+func newLinks(c *Config) links {
+	healthy := fault.Healthy
+	if !c.Delay.IsZero() {
+		healthy.Delay = c.Delay
+	}
+	return links{known: map[link]bool{}, healthy: healthy}
+}
+
+// registerLink notes that a and b talk to each other.
 func (w *World) registerLink(a, b string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, l := range []link{{a, b}, {b, a}} {
-		if _, ok := w.cluster.links.current[l]; !ok {
-			w.cluster.links.known = append(w.cluster.links.known, l)
-			w.cluster.links.current[l] = fault.Healthy
-			w.updateLink(l)
-		}
-	}
+	w.cluster.links.known[link{a, b}] = true
+	w.cluster.links.known[link{b, a}] = true
 }
 
-// setConditions replaces the function that computes a link's conditions, and applies it to all
-// links.
-func (w *World) setConditions(conditionsOf func(from, to string) labrpc.Conditions) {
+// senders returns the sorted names of all who have dialed or been dialed. The caller must hold
+// w.mu.
+func (l *links) senders() (names []string) {
+	for known := range l.known {
+		names = append(names, known.from)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// setLayers replaces the layers of the active faults.
+func (w *World) setLayers(layers []*labrpc.Layer) {
+	for _, l := range layers {
+		if l.Replaces == fault.Healthy.Delay {
+			l.Replaces = w.cluster.links.healthy.Delay
+		}
+		if w.sched.freeRun { // Counting would synchronize goroutines, and hide data races.
+			l.Hit = nil
+		}
+	}
 	w.mu.Lock()
-	w.cluster.links.conditionsOf = conditionsOf
+	w.cluster.links.layers = layers
 	w.mu.Unlock()
 	w.updateLinks()
 }
 
-// updateLinks recomputes the conditions of every known link.
+// updateLinks gives the network the layers of the faults, and one that holds back the messages to
+// and from paused machines.
 func (w *World) updateLinks() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, l := range w.cluster.links.known {
-		w.updateLink(l)
-	}
-}
-
-// updateLink recomputes the conditions of l, and passes any change to the network. A link to or
-// from a paused machine holds back its messages. The caller must hold w.mu.
-func (w *World) updateLink(l link) {
-	c := fault.Healthy
-	if w.cluster.links.conditionsOf != nil {
-		c = w.cluster.links.conditionsOf(l.from, l.to)
-	}
-	hasCustomDelay := w.cluster.links.delay != (labrpc.Dist{})
-	if hasCustomDelay && c.Delay == fault.Healthy.Delay {
-		c.Delay = w.cluster.links.delay
-	}
-	for _, end := range []string{l.from, l.to} {
-		if m := w.cluster.machines[end]; m != nil && m.Paused() {
-			c.Hold = true
+	var paused []string
+	for name, m := range w.cluster.machines {
+		if m.Paused() {
+			paused = append(paused, name)
 		}
 	}
-	if w.cluster.links.current[l] != c {
-		w.cluster.links.current[l] = c
-		w.direct.expectLink(l, c)
-		w.net.SetLink(l.from, l.to, c)
+	layers := slices.Clip(w.cluster.links.layers)
+	if paused != nil {
+		layers = append(layers, &labrpc.Layer{
+			Conditions: labrpc.Conditions{Hold: true},
+			Selects: func(from, to, _ string) bool {
+				return slices.Contains(paused, from) || slices.Contains(paused, to)
+			},
+		})
 	}
+	w.net.SetLayers(layers...)
 }
 
-// resetLinks undoes the scenario's direct calls of [labrpc.Network.SetLink].
+// resetLinks undoes the scenario's calls of [labrpc.Network.SetDefault] and SetLink.
 func (w *World) resetLinks() {
+	w.net.SetDefault(w.cluster.links.healthy)
 	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, l := range w.cluster.links.known {
-		w.net.SetLink(l.from, l.to, w.cluster.links.current[l])
+	known := slices.SortedFunc(maps.Keys(w.cluster.links.known), func(a, b link) int {
+		return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.to, b.to))
+	})
+	w.mu.Unlock()
+	for _, l := range known {
+		w.net.ClearLink(l.from, l.to)
 	}
 }

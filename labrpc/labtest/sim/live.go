@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/trace"
@@ -109,7 +110,8 @@ func (l Live) Cut(from, to string) bool {
 	w := l.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.cluster.links.conditionsOf != nil && w.cluster.links.conditionsOf(from, to).Cut
+	return slices.ContainsFunc(w.cluster.links.layers,
+		func(layer *labrpc.Layer) bool { return layer.Cut && layer.Selects(from, to, "") })
 }
 
 // Names returns the sorted names of all machines and clients that have dialed or been dialed.
@@ -117,11 +119,7 @@ func (l Live) Names() (names []string) {
 	w := l.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, known := range w.cluster.links.known { // Each link is listed in both directions.
-		names = append(names, known.from)
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	return w.cluster.links.senders()
 }
 
 // Time converts t to the time since the start of the run.

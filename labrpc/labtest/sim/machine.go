@@ -6,7 +6,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"6.824/labrpc"
 	"6.824/labrpc/internal/direct"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
@@ -29,7 +28,7 @@ type cluster struct {
 func newCluster(c *Config) cluster {
 	return cluster{
 		machines: map[string]*Machine{},
-		links:    links{current: map[link]labrpc.Conditions{}, delay: c.Delay},
+		links:    newLinks(c),
 		booting:  new(sync.Map),
 	}
 }

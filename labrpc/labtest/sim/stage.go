@@ -34,9 +34,9 @@ func (s stage) Knows(name string) bool {
 	matchesMachine := func(machine string) bool {
 		return fault.Matches(name, machine) || name == fault.TwinOf(machine)
 	}
-	matchesSender := func(l link) bool { return fault.Matches(name, l.from) }
+	matchesSender := func(sender string) bool { return fault.Matches(name, sender) }
 	return slices.ContainsFunc(s.w.cluster.order, matchesMachine) ||
-		slices.ContainsFunc(s.w.cluster.links.known, matchesSender)
+		slices.ContainsFunc(s.w.cluster.links.senders(), matchesSender)
 }
 
 func (s stage) Up(node string) bool { return s.w.Machine(node).Up() }
@@ -66,14 +66,17 @@ func (s stage) Disk(node string) *disk.Disk       { return s.w.Machine(node).dis
 
 func (s stage) SetTwin(node string, up bool) { s.w.Machine(node).setTwin(up) }
 
-func (s stage) SetConditions(conditionsOf func(from, to string) labrpc.Conditions) {
-	s.w.setConditions(conditionsOf)
-}
+func (s stage) SetLayers(layers []*labrpc.Layer) { s.w.setLayers(layers) }
 
-// SetCourse sets the two network-wide fault modes of the MIT course's tests.
+// SetCourse sets the two network-wide fault modes of the MIT course's tests. A mode that the
+// scenario has turned on itself stays on, except for a quorum that is healed.
 func (s stage) SetCourse(unreliable, longReordering bool) {
-	s.w.net.Reliable(!unreliable)
-	s.w.net.LongReordering(longReordering)
+	var own []fault.Fault
+	if s.w.faults.active.Quorum() == nil {
+		own = s.w.notedFaults()
+	}
+	s.w.net.Reliable(!unreliable && !hasFault(own, fault.KindUnreliable, ""))
+	s.w.net.LongReordering(longReordering || hasFault(own, fault.KindLongReordering, ""))
 }
 
 func (s stage) Began(f fault.Fault)  { s.w.recordEngineEvent(trace.KindBegan, f.Message()) }

@@ -115,7 +115,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		grading:  newGrading(c),
 	}
 	w.observers.inspector.enabled = c.Inspect && c.Recording != nil
-	w.direct = directFaults{w: w, links: map[link]labrpc.Conditions{}}
+	w.direct = directFaults{w: w}
 	w.startNetwork()
 	w.faults.active = fault.NewActive(stage{w})
 	w.setUpDirector(c.Stalls)
@@ -140,7 +140,7 @@ func (w *World) startNetwork() {
 	}
 	w.net = labrpc.NewNetwork(options)
 	stale.Watch(w.net, w.Mistaken) // Detect reused replies that keep an old value.
-	w.net.SetDefault(fault.Healthy)
+	w.net.SetDefault(w.cluster.links.healthy)
 	direct.Watch(w.net, &w.direct)
 	if !w.sched.freeRun {
 		w.net.Observe(w.recordNetworkEvent)
