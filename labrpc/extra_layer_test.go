@@ -40,8 +40,8 @@ func tripsUnder(t *testing.T, own Conditions, layers ...*Layer) (
 		})
 		end := net.Dial("a", "b")
 		for range 200 {
-			end.Call("layered.Vote", 0, new(int))
 			time.Sleep(time.Second)
+			end.Call("layered.Vote", 0, new(int))
 		}
 	})
 	return took, events
