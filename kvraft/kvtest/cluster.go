@@ -137,7 +137,6 @@ func (c *Cluster) replaceFailed() {
 // and so must those of a new client.
 func (c *Cluster) Recover(l *Load) {
 	c.HealAll()
-	began := c.Now()
 	if l != nil {
 		l.Stop()
 		c.await(l.workload)
@@ -147,7 +146,6 @@ func (c *Cluster) Recover(l *Load) {
 		k.Put("recovered", "yes")
 		k.Get("recovered")
 	})
-	c.Logf("recovered %v after the faults had ended", c.Now()-began)
 	c.Count(countRecovered)
 }
 

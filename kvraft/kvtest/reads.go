@@ -161,11 +161,14 @@ func readWithLateAcks(c *Cluster) {
 func (c *Cluster) deposeUnnoticed(old int) bool {
 	others := c.Names(c.Others(old)...)
 	// Messages from the followers to the leader take longer and longer, at last most of a second.
-	for step := range 8 {
-		delay := labrpc.Constant(time.Duration(step+1) * 110 * time.Millisecond)
-		c.Inject(fault.Fault{Kind: fault.KindLink, For: 4 * time.Second, From: others,
-			To: c.Names(old), Link: &labrpc.Conditions{Delay: delay}})
-		c.Sleep(250 * time.Millisecond)
+	// The delays add up, and all end together.
+	const steps, pause = 8, 250 * time.Millisecond
+	late := &labrpc.Conditions{Delay: labrpc.Constant(110 * time.Millisecond)}
+	for step := range steps {
+		lasts := 4*time.Second + time.Duration(steps-1-step)*pause
+		c.Inject(fault.Fault{Kind: fault.KindLink, For: lasts, From: others, To: c.Names(old),
+			Link: late})
+		c.Sleep(pause)
 	}
 	if leader, _, ok := c.LeaderNow(); !ok || leader != old {
 		c.end() // the leader took its followers for dead

@@ -88,8 +88,20 @@ func (s *Suite) swarmGenerators() []string {
 // addedFaultsRefusal returns a message about the first added fault that the suite excludes, or ""
 // if the suite accepts them all.
 func (s *Suite) addedFaultsRefusal() string {
-	settings := addedFaults.Named()
-	if addedFaults.CrashLeader {
+	points, _ := addedFaults.Points() // The flag has reported the errors.
+	for _, point := range points {
+		if refusal := s.refusalOf(point.Added); refusal != "" {
+			return refusal
+		}
+	}
+	return ""
+}
+
+// refusalOf is [Suite.addedFaultsRefusal] for settings without a sweep.
+func (s *Suite) refusalOf(added fault.Added) string {
+	added, listed, _ := added.WithFile()
+	settings := added.Named()
+	if added.CrashLeader {
 		settings = append(settings, fault.CrashLeaderSetting)
 	}
 	refuse := func(name, reason string) string {
@@ -104,14 +116,14 @@ func (s *Suite) addedFaultsRefusal() string {
 			return refuse(name, reason)
 		}
 	}
-	for _, aim := range addedFaults.Aims() {
+	for _, aim := range added.Aims() {
 		reason := cmp.Or(s.kindExclusionReason(aim.Fault), s.allTargets().mistakeIn(aim))
 		if reason != "" {
 			return refuse(aim.Name, reason)
 		}
 	}
-	for _, f := range listedFaults {
-		if reason := cmp.Or(s.kindExclusionReason(f), s.Targets.unknownNameIn(f)); reason != "" {
+	for _, f := range listed {
+		if reason := cmp.Or(s.kindExclusionReason(f), s.allTargets().unknownNameIn(f)); reason != "" {
 			return refuse(strconv.Quote(f.String()), reason)
 		}
 	}

@@ -94,7 +94,7 @@ func TestFaultsThatNeverHappenAreNamed(t *testing.T) {
 		"isolate=leader,file="+file, nil).run(false)
 	require.True(t, res.OK, res.Failure)
 	var lines []string
-	for _, line := range contract.MissedFaults(res.Counters) {
+	for _, line := range contract.DescribeFaults(res.Counters) {
 		lines = append(lines, strings.TrimPrefix(line.String(), "never happened in 1 run: "))
 	}
 	require.Equal(t, []string{
@@ -106,13 +106,14 @@ func TestFaultsThatNeverHappenAreNamed(t *testing.T) {
 		"pause=any@tock (its event did not happen to that machine, or can't be seen in this code)",
 		"30.000000s pause n/1 (its time fell into the setup, or after the end)",
 		"pause=any@20s (its time fell into the setup, or after the end)",
+		"1.000000s pause n/0 (it met nothing that it could affect, such as a write)",
 		"isolate=leader (it met nothing that it could affect, such as a write)",
 	}, lines)
 
 	r := runRotation(t, "", nil)
 	r.faults = fault.Schedule{{At: time.Second, Kind: fault.KindPause, Nodes: []string{"n/0"}},
 		{At: time.Minute, Kind: fault.KindPause, Nodes: []string{"n/1"}}}
-	missed := contract.MissedFaults(r.run(false).Counters)
+	missed := contract.DescribeFaults(r.run(false).Counters)
 	require.Len(t, missed, 1)
 	require.Contains(t, missed[0].String(), "60.000000s pause n/1")
 }
@@ -176,7 +177,7 @@ func TestFileOfReplacedFaultsIsBlamedOnlyForScriptedChecks(t *testing.T) {
 }
 
 func TestWrongTargetsAreRefused(t *testing.T) {
-	defer func(faults fault.Added) { addedFaults, listedFaults = faults, nil }(addedFaults)
+	defer func(faults fault.Added) { addedFaults = faults }(addedFaults)
 	listed := &Suite{Name: "kit", HasLeaders: true, Targets: Targets{
 		Machines: []string{"n/0", "n/1"},
 		Roles:    map[string]string{"primary": ""},
@@ -191,7 +192,13 @@ func TestWrongTargetsAreRefused(t *testing.T) {
 		{listed, "crash=primary@prepare,crash=n/*@election,isolate=minority", ""},
 		{listed, "crash=laeder", "did you mean leader?"},
 		{listed, "crash=primray@1s", "did you mean primary?"},
-		{listed, "crash=n/2@1s", `no role or machine "n/2"; did you mean n/0?`},
+		{listed, "crash=n/2@1s", `no machine "n/2", only n/0 to n/1; did you mean n/0?`},
+		{listed, "crash=node/1", "did you mean n/1?"},
+		{listed, "isolate=client,hold=client/3,drop=*.Vote", ""},
+		{listed, "crash=client/3", "a client takes only faults of the network"},
+		{listed, "drop=Vote", "for an RPC, write *.Vote"},
+		{listed, "slow-disk:0ms..9ms=any", "not declared to use its simulated machine"},
+		{listed, `{"at":"1s","kind":"crash","nodes":["leader"]}`, "such as crash=leader@2s"},
 		{listed, "crash=n@1s", "did you mean n/*?"},
 		{listed, "crash=leader/3", "write leader/3s; its machines are n/0 to n/1"},
 		{listed, "crash=any@prepar", "did you mean prepare?"},

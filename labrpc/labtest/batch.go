@@ -2,6 +2,7 @@ package labtest
 
 import (
 	"fmt"
+	"maps"
 	"runtime"
 	"slices"
 	"sync"
@@ -40,21 +41,19 @@ type batch struct {
 	suite    *Suite
 	scenario Scenario
 	faults   fault.Schedule // the schedule of -lab.faults, or nil
-	trials   []trial        // the seeds to run
+	trials   trials         // the seeds to run
 
 	shrinkStarted  atomic.Bool // ensures that only the first failure is shrunk
 	hung           atomic.Bool // set when a run has frozen or exceeded its time limit
 	stopped        atomic.Bool // set when no more seeds are needed
 	postponeNotice sync.Once
 
-	// postponed holds the first result of each seed whose linearizability check timed out. It is
-	// indexed like trials.
-	postponed []*result
-
-	mu      sync.Mutex // guards the fields below
-	results []*result  // indexed like trials; nil for a seed that has not finished
-	failed  bool       // whether there is a failure to print
-	printed bool       // whether a failure has been printed
+	mu      sync.Mutex      // guards the fields below
+	results map[int]*result // by the index of the trial, once it has finished
+	// postponed holds the first result of each trial whose linearizability check timed out.
+	postponed map[int]*result
+	failed    bool // whether there is a failure to print
+	printed   bool // whether a failure has been printed
 }
 
 // runTrials runs the given seeds and returns their results in order. It omits seeds in three
@@ -66,7 +65,7 @@ type batch struct {
 //   - A scenario with [Scenario.Breaks] is expected to violate a check. Once it has done so, no
 //     other seed starts, unless the user chose the seeds with flags.
 func (s *Suite) runTrials(
-	t *testing.T, sc Scenario, faults fault.Schedule, trials []trial,
+	t *testing.T, sc Scenario, faults fault.Schedule, trials trials,
 ) []*result {
 	b := &batch{
 		t:         t,
@@ -74,28 +73,46 @@ func (s *Suite) runTrials(
 		scenario:  sc,
 		faults:    faults,
 		trials:    trials,
-		results:   make([]*result, len(trials)),
-		postponed: make([]*result, len(trials)),
+		results:   map[int]*result{},
+		postponed: map[int]*result{},
 	}
-	b.forEachTrial(b.runOrPostpone)
-	b.forEachTrial(b.runPostponed)
+	b.inParallel(trials.count, b.runOrPostpone)
+	postponed := slices.Sorted(maps.Keys(b.postponed))
+	b.inParallel(len(postponed), func(i int) { b.runPostponed(postponed[i]) })
 	b.printFailure()
 
-	results := slices.DeleteFunc(slices.Clone(b.results), func(r *result) bool { return r == nil })
-	omitted := len(trials) - len(results)
+	results := b.resultsInOrder()
+	omitted := trials.count - len(results)
 	if b.hung.Load() {
 		t.Log("a run hung: the remaining seeds were left out")
 	} else if omitted > 0 && b.failed && testing.Verbose() {
-		t.Logf("after the failure, %d of %d seeds were left out", omitted, len(trials))
+		t.Logf("after the failure, %d of %d seeds were left out", omitted, trials.count)
 	}
 	return results
 }
 
-// forEachTrial calls run with the index of each trial, on up to GOMAXPROCS goroutines, and waits.
-func (b *batch) forEachTrial(run func(index int)) {
+// resultsInOrder returns the results so far. The caller holds b.mu, unless all trials have ended.
+func (b *batch) resultsInOrder() (results []*result) {
+	for _, index := range slices.Sorted(maps.Keys(b.results)) {
+		results = append(results, b.results[index])
+	}
+	return results
+}
+
+// isOver reports whether no further seed may start.
+func (b *batch) isOver() bool {
+	return b.hung.Load() || b.stopped.Load() || thisInvocation.shouldFailFast()
+}
+
+// inParallel calls run with the numbers below n, on up to GOMAXPROCS goroutines, and waits. It
+// leaves out the rest once the batch is over.
+func (b *batch) inParallel(n int, run func(int)) {
 	var workers errgroup.Group
 	workers.SetLimit(runtime.GOMAXPROCS(0))
-	for i := range b.trials {
+	for i := range n {
+		if b.isOver() {
+			break
+		}
 		workers.Go(func() error {
 			run(i)
 			return nil
@@ -123,7 +140,9 @@ func (b *batch) runOrPostpone(index int) {
 	}
 
 	res.outcome = nil // Free its memory.
+	b.mu.Lock()
 	b.postponed[index] = res
+	b.mu.Unlock()
 	b.postponeNotice.Do(func() {
 		printNow(b.t, fmt.Sprintf(
 			"%s gets more time later, unless another seed fails. So far it is %s",
@@ -131,10 +150,10 @@ func (b *batch) runOrPostpone(index int) {
 	})
 }
 
-// runPostponed runs a trial again if it was postponed, now with the full time for its check.
+// runPostponed runs a postponed trial again, now with the full time for its check.
 func (b *batch) runPostponed(index int) {
 	first := b.postponed[index]
-	if first == nil || b.hasFailed() {
+	if b.hasFailed() {
 		return
 	}
 	res := b.run(b.newRunner(index), index)
@@ -155,7 +174,7 @@ func (b *batch) newRunner(index int) *runner {
 		t:           b.t,
 		suite:       b.suite,
 		scenario:    b.scenario,
-		seed:        b.trials[index].seed,
+		seed:        b.trials.at(index).seed,
 		faults:      b.faults,
 		addedFaults: addedFaults,
 	}
@@ -165,14 +184,14 @@ func (b *batch) newRunner(index int) *runner {
 func (b *batch) run(r *runner, index int) *result {
 	var res *result
 	b.suite.withWorldSlot(func() {
-		if b.hung.Load() || b.stopped.Load() || thisInvocation.shouldFailFast() {
+		if b.isOver() {
 			return
 		}
 		testHasFailed := watchForFailure(b.t)
 		if b.scenario.Stalls == sim.FreeRun {
 			res = r.runRaceScenario()
 		} else {
-			res = r.run(b.trials[index].runsTwice)
+			res = r.runPoints(b.trials.at(index).runsTwice)
 		}
 
 		// A run that passed its checks but failed b.t must have used b.t directly. That is a
@@ -191,7 +210,7 @@ func (b *batch) run(r *runner, index int) *result {
 // canAttributeTestFailure reports whether a failure of b.t during a run must come from that run,
 // rather than from a concurrent seed or from the race detector.
 func (b *batch) canAttributeTestFailure() bool {
-	runsAlone := len(b.trials) == 1 || runtime.GOMAXPROCS(0) == 1
+	runsAlone := b.trials.count == 1 || runtime.GOMAXPROCS(0) == 1
 	return runsAlone && !race.Enabled
 }
 
@@ -269,7 +288,8 @@ func (b *batch) printFailure() {
 	if !b.failed || b.printed {
 		return
 	}
-	lowest := slices.IndexFunc(b.results, func(r *result) bool { return r != nil && !r.OK })
+	results := b.resultsInOrder()
+	lowest := slices.IndexFunc(results, func(r *result) bool { return !r.OK })
 	b.printed = true
-	b.results[lowest].printOnce(b.t)
+	results[lowest].printOnce(b.t)
 }

@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"regexp"
 	"runtime"
+	"slices"
+	"syscall"
 	"time"
 
 	"6.824/labrpc/labtest/fault"
@@ -35,7 +37,17 @@ func requestFaultHelp() {
 		help = fault.AddedHelp() + "\n"
 	}
 	fmt.Print(help)
-	os.Exit(exitUsage) // With exit code 0, go test would hide the output.
+	if goTestShowsOutput() {
+		syscall.Exit(0) // Package testing panics at os.Exit(0) during a test.
+	}
+	os.Exit(exitUsage)
+}
+
+// goTestShowsOutput reports whether the output of this process is seen even if it succeeds: go test
+// has the flag -v, or has not started the process. The flags may not all be parsed yet.
+func goTestShowsOutput() bool {
+	has := func(arg string) bool { return slices.Contains(os.Args[1:], arg) }
+	return has("-test.v=true") || has("-test.v=test2json") || !has("-test.paniconexit0")
 }
 
 // faultHelpFromChild returns the answer of the first suite that the selected tests reach. It

@@ -23,6 +23,7 @@ var flags = struct {
 	digest        *bool
 	traceDir      *string
 	pageDir       *string
+	csv           *string
 	faults        *string
 	results       *string
 	list          *bool
@@ -45,6 +46,7 @@ var flags = struct {
 		"record each run as a JSON-lines trace file in this `directory`"),
 	pageDir: flag.String("lab.page", "",
 		"write each run's page, with its plot of latencies, and its trace to this `directory`"),
+	csv: flag.String("lab.csv", "", "write the table of a sweep of -lab.inject to this `file`"),
 	faults: flag.String("lab.faults", "",
 		"inject the fault schedule of this `file` instead of the drawn ones, to replay a failure"),
 	results: flag.String("lab.results", "", "append one JSON line per run to this `file`"),
@@ -76,9 +78,6 @@ var unwrittenParts []contract.Part
 
 // addedFaults holds the value of -lab.inject: the faults to add to every scenario.
 var addedFaults fault.Added
-
-// listedFaults holds the faults in the file that addedFaults names.
-var listedFaults fault.Schedule
 
 // injectFlag is the name of the flag that sets addedFaults.
 const injectFlag = "lab.inject"
@@ -118,7 +117,7 @@ func parseInjectFlag(faults string) error {
 	case "help":
 		requestFaultHelp()
 	case noAddedFaults:
-		addedFaults, listedFaults = fault.Added{}, nil
+		addedFaults = fault.Added{}
 	default:
 		if err := addFaults(faults); err != nil {
 			fmt.Fprintf(os.Stderr, "%s=%s: %v\n%[1]s=help lists the faults that this lab takes.\n",
@@ -129,7 +128,7 @@ func parseInjectFlag(faults string) error {
 	return nil
 }
 
-// addFaults adds settings to addedFaults, and reads the file of faults that they may name.
+// addFaults adds settings to addedFaults, and checks the file of faults that they may name.
 func addFaults(settings string) (err error) {
 	if err := addedFaults.Set(settings); err != nil {
 		return errors.Unwrap(err)
@@ -137,7 +136,7 @@ func addFaults(settings string) (err error) {
 	if addedFaults.File != "" {
 		addedFaults.File = gotest.Locate(addedFaults.File)
 	}
-	listedFaults, err = addedFaults.Listed()
+	_, _, err = addedFaults.WithFile()
 	return err
 }
 
@@ -195,25 +194,6 @@ func setFlagFromVariable(flagName, variable, value string) {
 	}
 }
 
-// seedsToRun returns the seeds that -lab.seed and -lab.seeds select. Without these flags, it
-// returns the seeds from 1 to defaultCount. It always returns at least one seed.
-func seedsToRun(defaultCount int) []int64 {
-	first := *flags.seed
-	if first == 0 {
-		first = 1
-	}
-	count := defaultCount
-	if userChoseSeeds() {
-		count = *flags.seeds
-	}
-
-	seeds := make([]int64, max(count, 1))
-	for i := range seeds {
-		seeds[i] = first + int64(i)
-	}
-	return seeds
-}
-
 // validateSeedFlags returns an error if -lab.seed or -lab.seeds was set to less than 1.
 func validateSeedFlags() error {
 	var err error
@@ -237,8 +217,9 @@ func userChoseSeeds() bool { return *flags.seed != 0 || *flags.seeds > 0 }
 // -lab.results, it writes them to a file for another program instead.
 func printsReports() bool { return *flags.results == "" }
 
-// scheduleFromFlag loads the file that -lab.faults names. It returns nil if the flag is not set.
-func scheduleFromFlag() (fault.Schedule, error) {
+// scheduleFromFlag loads the file that -lab.faults names, and checks its names of machines. It
+// returns nil if the flag is not set.
+func scheduleFromFlag(targets Targets) (fault.Schedule, error) {
 	if *flags.faults == "" {
 		return nil, nil
 	}
@@ -250,6 +231,12 @@ func scheduleFromFlag() (fault.Schedule, error) {
 	schedule, err := fault.Load(file)
 	if err != nil {
 		return nil, fmt.Errorf("-lab.faults %s: %w", *flags.faults, err)
+	}
+	for _, f := range schedule {
+		if mistake := targets.unknownNumberedNameIn(f); mistake != "" {
+			return nil, fmt.Errorf("-lab.faults %s: the lab does not take %q: %s", *flags.faults, f,
+				mistake)
+		}
 	}
 	return schedule, nil
 }

@@ -61,7 +61,8 @@ func (in *invocation) begin() {
 // totals.
 //
 // A result of false means that the test binary must fail: the faults added with -lab.inject kept
-// the system from completing any work, so nothing was tested. Only the last call can return false.
+// the system from completing any work, so nothing was tested, or a file of a sweep could not be
+// written. Only the last call can return false.
 func (in *invocation) end() bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -75,7 +76,7 @@ func (in *invocation) end() bool {
 	}
 	in.deferredReports = nil
 
-	for _, line := range contract.MissedFaults(in.counterSums) {
+	for _, line := range contract.DescribeFaults(in.counterSums) {
 		fmt.Println(line)
 	}
 	noWorkWarning := contract.NothingDone(in.counterSums)
@@ -91,6 +92,12 @@ func (in *invocation) end() bool {
 			fmt.Println("A test has also failed through t, which these counts can't include.")
 		}
 		in.printFigures()
+	}
+	if in.failedRuns == 0 {
+		if err := printSweep(in.figures); err != nil {
+			fmt.Println(err)
+			return false
+		}
 	}
 	return noWorkWarning.IsZero()
 }

@@ -58,7 +58,9 @@ func TestOutputOfGoTest(t *testing.T) {
 	require.Regexp(t, `\nNothing was done .*\nadded faults: of 2 runs, .* skipped: 1\n$`, out)
 	require.Equal(t, "-lab.inject=dorp=1%: there is no fault \"dorp\"; did you mean drop?\n"+
 		"-lab.inject=help lists the faults that this lab takes.\n", run(2, "-lab.inject=dorp=1%"))
-	out = run(2, "-lab.inject=help")
+	const byGoTest = "-test.paniconexit0" // Without -v, it hides the output of a success.
+	out = run(2, byGoTest, "-lab.inject=help")
+	require.Equal(t, out, run(0, byGoTest, "-lab.inject=help", "-test.v=true"))
 	require.Regexp(t, `(?s)^red takes these faults.*\n  one-way-cuts `, out)
 	require.NotRegexp(t, `pauses|bit-rot|crash=leader`, out)
 	require.Contains(t, run(1, "-test.run=Unit", "-lab.inject=swarm"), "-lab.inject had no effect")
@@ -147,7 +149,7 @@ func TestFaultHelpWithoutASuite(t *testing.T) {
 	cmd := exec.Command(os.Args[0], "-test.run=^$", "-lab.inject=help")
 	out, _ := cmd.CombinedOutput()
 	require.Equal(t, fault.AddedHelp()+"\n", string(out))
-	require.Equal(t, 2, cmd.ProcessState.ExitCode())
+	require.Zero(t, cmd.ProcessState.ExitCode())
 }
 
 func TestFaultHelpDoesNotWaitForAProcessLeftBehind(t *testing.T) {

@@ -65,9 +65,14 @@ func newTrials(t *testing.T, repetition int, selected, spare []trial) []trial {
 	for i := range trials {
 		trials[i].seed = first + int64(i)
 	}
-	if testing.Verbose() {
+	announceRepetition(t, repetition, first)
+	return trials
+}
+
+// announceRepetition says under -v with which seed a repetition after the first begins.
+func announceRepetition(t *testing.T, repetition int, first int64) {
+	if repetition > 0 && testing.Verbose() {
 		fmt.Fprintf(t.Output(), "repetition %d of -count takes new seeds, beginning with %d\n",
 			repetition+1, first)
 	}
-	return trials
 }

@@ -23,6 +23,8 @@ type runner struct {
 	addedFaults    fault.Added     // the extra faults requested with -lab.inject
 	unwrittenParts []contract.Part // parts of the lab to omit, besides those of -lab.unwritten
 
+	// isPoint says that the run is one of a sweep. It then has a trace only if it fails.
+	isPoint bool
 	// reproOverride, if not empty, replaces the command that reports give for reproducing the run.
 	reproOverride string
 	// displaySink, if not nil, receives the display-only events, which checks don't see.
@@ -53,7 +55,11 @@ func (r *runner) run(verifyDeterminism bool) *result {
 	if verifyDeterminism {
 		sink = events.add
 	}
-	res := r.runOnce(*flags.traceDir, sink)
+	dir := *flags.traceDir
+	if r.isPoint {
+		dir = ""
+	}
+	res := r.runOnce(dir, sink)
 	res.WallNS = time.Since(began).Nanoseconds()
 
 	// A run that only missed a bound on time or RPCs is forgiven if other seeds rarely miss it.
@@ -83,7 +89,7 @@ func (r *runner) run(verifyDeterminism bool) *result {
 		r.checkDeterminism(res, &events)
 	}
 
-	if res.OK && *flags.pageDir != "" {
+	if res.OK && *flags.pageDir != "" && !r.isPoint {
 		res.Page = renderPage(r.tracePath(*flags.traceDir))
 		printNow(r.t, r.label()+": "+res.Page)
 	}

@@ -1,6 +1,7 @@
 package labtest
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -99,7 +100,7 @@ func (s *Suite) runScenario(t *testing.T, sc Scenario) {
 		return
 	}
 
-	if err := validateSeedFlags(); err != nil {
+	if err := errors.Join(validateSeedFlags(), validateCSVFlag()); err != nil {
 		t.Fatal(err)
 	}
 	if sc.Skip != "" {
@@ -117,7 +118,7 @@ func (s *Suite) runScenario(t *testing.T, sc Scenario) {
 		return
 	}
 
-	faults, err := scheduleFromFlag()
+	faults, err := scheduleFromFlag(s.Targets)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -182,17 +183,21 @@ func (s *Suite) runAndReportSeeds(t *testing.T, sc Scenario, faults fault.Schedu
 // until a verdict is possible. A later repetition of -count runs new seeds instead. faults, if not
 // nil, replaces the scenario's faults.
 func (s *Suite) runSeeds(t *testing.T, sc Scenario, faults fault.Schedule) []*result {
+	repetition := repetitionOf(t.Name())
+	if userChoseSeeds() {
+		return s.runTrials(t, sc, faults, s.chosenTrials(t, sc, repetition))
+	}
 	selected, spare := s.selectTrials(t, sc)
-	if repetition := repetitionOf(t.Name()); repetition > 0 {
-		return s.runTrials(t, sc, faults, newTrials(t, repetition, selected, spare))
+	if repetition > 0 {
+		return s.runTrials(t, sc, faults, listTrials(newTrials(t, repetition, selected, spare)...))
 	}
 
-	results := s.runTrials(t, sc, faults, selected)
+	results := s.runTrials(t, sc, faults, listTrials(selected...))
 	for _, next := range spare {
 		if !needsMoreSeeds(sc, results) {
 			break
 		}
-		results = append(results, s.runTrials(t, sc, faults, []trial{next})...)
+		results = append(results, s.runTrials(t, sc, faults, listTrials(next))...)
 	}
 	return results
 }

@@ -3,7 +3,9 @@ package labtest
 import (
 	"cmp"
 	"fmt"
+	"go/token"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -30,6 +32,7 @@ func (s *Suite) allTargets() Targets {
 		fault.RoleAny:      "one server",
 		fault.RoleMinority: "just under half of a group of servers",
 		fault.RoleMajority: "just over half of a group of servers",
+		fault.RoleClient:   "one client of a service; also by name, as in client/0",
 	}
 	events := map[string]string{}
 	if s.HasLeaders {
@@ -90,7 +93,13 @@ func (t Targets) mistakeIn(aim fault.Aim) string {
 		return describeUnknown("event", aim.On, events)
 	}
 	roles := slices.Sorted(maps.Keys(t.Roles))
-	if slices.Contains(roles, aim.Whom) || t.hasMachine(aim.Whom) {
+	if t.hasMachine(aim.Whom) {
+		return ""
+	}
+	if fault.IsClient(aim.Whom) && !aim.Fault.AffectsMessages() {
+		return "a client takes only faults of the network, such as isolate"
+	}
+	if slices.Contains(roles, aim.Whom) || fault.IsClient(aim.Whom) {
 		return ""
 	}
 	isLeadership := aim.Whom == fault.RoleLeader || aim.Whom == fault.RoleFollower
@@ -105,19 +114,55 @@ func (t Targets) mistakeIn(aim fault.Aim) string {
 	case slices.Contains(roles, role):
 		return fmt.Sprintf("a role has no number. For a period, write %ss; its machines are %s",
 			role+"/"+number, cmp.Or(abridgeNames(t.Machines), "not listed"))
+	case token.IsExported(aim.Whom):
+		return fmt.Sprintf("it has no machine %q; for an RPC, write *.%[1]s", aim.Whom)
+	case number != "" && t.Machines != nil:
+		return t.describeUnknownMachine(aim.Whom)
 	}
 	return describeUnknown("role or machine", aim.Whom, slices.Concat(roles, t.Machines))
 }
 
 // unknownNameIn says which name in a fault of the user's file is no machine, or returns "".
 func (t Targets) unknownNameIn(f fault.Fault) string {
-	for _, name := range slices.Concat(f.Nodes, f.From, f.To, slices.Concat(f.Groups...)) {
+	for _, name := range f.Names() {
+		if _, isRole := t.Roles[name]; isRole {
+			return fmt.Sprintf("JSON takes no roles; write a line such as crash=%s@2s", name)
+		}
 		if t.Machines != nil && !fault.IsClient(name) && !t.hasMachine(name) {
-			return fmt.Sprintf("it has no machine %q. A file takes no roles, only %s", name,
-				abridgeNames(t.Machines))
+			return t.describeUnknownMachine(name)
 		}
 	}
 	return ""
+}
+
+// unknownNumberedNameIn is unknownNameIn for a fault of a scenario. That may also name a helper of
+// the scenario, such as a liar, but those have no numbers.
+func (t Targets) unknownNumberedNameIn(f fault.Fault) string {
+	isNumbered := regexp.MustCompile(`/\d+$`).MatchString
+	for _, name := range f.Names() {
+		if t.Machines != nil && isNumbered(name) && !fault.IsClient(name) && !t.hasMachine(name) {
+			return t.describeUnknownMachine(name)
+		}
+	}
+	return ""
+}
+
+// describeUnknownMachine says that there is no machine of a name. It suggests a similar name, or
+// else one with the same number, and lists all.
+func (t Targets) describeUnknownMachine(name string) string {
+	near := words.Near(name, t.Machines)
+	if _, number, found := strings.CutLast(name, "/"); found {
+		for _, machine := range t.Machines {
+			if strings.HasSuffix(machine, "/"+number) {
+				near = append(near, machine)
+			}
+		}
+	}
+	unknown := fmt.Sprintf("it has no machine %q, only %s", name, abridgeNames(t.Machines))
+	if near == nil {
+		return unknown
+	}
+	return fmt.Sprintf("%s; did you mean %s?", unknown, near[0])
 }
 
 // hasMachine reports whether a name, which may end in *, matches one of t.Machines.

@@ -158,12 +158,14 @@ func readWithLateAcks(c *Cluster) {
 			c.expectRead(old, got, value)
 		}
 		// Messages from the others to the leader take longer and longer, up to almost a second.
-		for step := range 8 {
-			delay := time.Duration(step+1) * 110 * time.Millisecond
-			late := &labrpc.Conditions{Delay: labrpc.Constant(delay)}
-			c.Inject(fault.Fault{Kind: fault.KindLink, For: 4 * time.Second,
+		// The delays add up, and all end together.
+		const steps, pause = 8, 250 * time.Millisecond
+		late := &labrpc.Conditions{Delay: labrpc.Constant(110 * time.Millisecond)}
+		for step := range steps {
+			lasts := 4*time.Second + time.Duration(steps-1-step)*pause
+			c.Inject(fault.Fault{Kind: fault.KindLink, For: lasts,
 				From: c.Names(c.Others(old)...), To: c.Names(old), Link: late})
-			c.Sleep(250 * time.Millisecond)
+			c.Sleep(pause)
 		}
 		if leader, _, ok := c.LeaderNow(); !ok || leader != old {
 			c.Sleep(4 * time.Second)

@@ -44,12 +44,22 @@ func NothingDone(sums map[string]int64) Message {
 // is the number of failed runs, and skipped is the number of scenarios that do not support added
 // faults.
 func SumsOfAdded(sums map[string]int64, failed, skipped int) Message {
-	parts := []Message{Say("added faults: of %d runs, %d ran all their own steps, %d were cut "+
-		"short and had at most the standard load, %d did nothing under the faults, and %d "+
-		"failed", sums[Disturbed], sums[checks.RanOwnSteps], sums[checks.RanOnlyLoad],
-		sums[checks.RanNothing], failed)}
-	if n := sums[checks.RanUnproven]; n > 0 {
-		parts = append(parts, Say("%d ended without a check of progress", n))
+	var outcomes []Message
+	addIf := func(n int64, outcome Message) {
+		if n > 0 {
+			outcomes = append(outcomes, outcome)
+		}
+	}
+	complete, cutShort := sums[checks.RanOwnSteps], sums[checks.RanOnlyLoad]
+	idle, unproven := sums[checks.RanNothing], sums[checks.RanUnproven]
+	addIf(complete, Say("%d ran all their own steps", complete))
+	addIf(cutShort, Say("%d were cut short and had at most the standard load", cutShort))
+	addIf(idle, Say("%d did nothing under the faults", idle))
+	addIf(unproven, Say("%d ended without a check of progress", unproven))
+	addIf(int64(failed), Say("%d failed", failed))
+	parts := []Message{Say("added faults: no runs")}
+	if outcomes != nil {
+		parts[0] = Say("added faults: of %d runs, %s", sums[Disturbed], Join(", ", outcomes...))
 	}
 	if skipped > 0 {
 		parts = append(parts, Say("scenarios skipped: %d", skipped))
@@ -74,40 +84,4 @@ func SetAside(sums map[string]int64) Message {
 	}
 	return Say("the script was cut short where added faults can fail correct code: %s",
 		Join("; ", checkNames...))
-}
-
-// MissedFaults returns a line for each fault of the user that never happened in some run, with the
-// reason. A long list is cut short.
-func MissedFaults(sums map[string]int64) []Message {
-	reasons := []struct {
-		prefix string
-		why    Message
-	}{
-		{checks.MissedName, Say("the scenario has no such machine")},
-		{checks.MissedSpared, Say("the scenario spares that machine this fault")},
-		{checks.MissedRole, Say("no running machine was seen in that role")},
-		{checks.MissedEvent, Say("its event did not happen to that machine, or can't be seen in " +
-			"this code")},
-		{checks.MissedTime, Say("its time fell into the setup, or after the end")},
-		{checks.MissedEffect, Say("it met nothing that it could affect, such as a write")},
-	}
-	var lines []Message
-	for _, reason := range reasons {
-		for _, counter := range slices.Sorted(maps.Keys(sums)) {
-			fault, found := strings.CutPrefix(counter, reason.prefix)
-			switch {
-			case !found:
-			case sums[counter] == 1:
-				lines = append(lines, Say("never happened in 1 run: %s (%s)", fault, reason.why))
-			default:
-				lines = append(lines, Say("never happened in %d runs: %s (%s)", sums[counter],
-					fault, reason.why))
-			}
-		}
-	}
-	const maxLines = 10
-	if more := len(lines) - maxLines; more > 1 {
-		lines = append(lines[:maxLines], Say("%d more faults never happened", more))
-	}
-	return lines
 }

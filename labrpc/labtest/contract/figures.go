@@ -21,6 +21,33 @@ type Figures struct {
 	// Own holds the lab's own counts by name, such as "elections". It lacks those that could not
 	// be seen in the code under test.
 	Own map[string]int64 `json:"own,omitempty"`
+
+	// Sweep has the runs of a sweep, each by itself. They are not in the fields above.
+	Sweep []Sample `json:"sweep,omitempty"`
+}
+
+// A Sample has the figures of one run of a sweep. Its times are rounded to two digits.
+type Sample struct {
+	Point int    `json:"point"` // the position of Value among the values of the sweep, from 0
+	Value string `json:"value"`
+
+	Answers  string           `json:"answers,omitempty"` // as in [Figures]
+	Answered int64            `json:"answered"`
+	Median   time.Duration    `json:"median_ns"`
+	Worst    time.Duration    `json:"worst_ns"`
+	Silence  time.Duration    `json:"silence_ns"`
+	Own      map[string]int64 `json:"own,omitempty"`
+}
+
+// Sample sums up the figures of one run, which had the given value of a sweep.
+func (f Figures) Sample(point int, value string) Sample {
+	s := Sample{Point: point, Value: value, Answers: f.Answers, Silence: twoDigits(f.Silence),
+		Own: f.Own}
+	for _, n := range f.Latencies {
+		s.Answered += n
+	}
+	s.Median, s.Worst = f.nthLatency((s.Answered+1)/2), f.nthLatency(s.Answered)
+	return s
 }
 
 // AddLatency counts an answered operation.
@@ -37,6 +64,7 @@ func (f *Figures) Add(other Figures) {
 	f.Unanswered += other.Unanswered
 	f.Silence = max(f.Silence, other.Silence)
 	f.Own = addCounts(f.Own, other.Own)
+	f.Sweep = append(f.Sweep, other.Sweep...)
 }
 
 // addCounts adds counts to totals, which may be nil, and returns the result.
@@ -72,17 +100,13 @@ func (f Figures) describeAnswers() Message {
 	if f.Answers == "" {
 		return Message{}
 	}
-	var answered int64
-	for _, n := range f.Latencies {
-		answered += n
-	}
-	parts := []Message{Say("%s %d", Term(f.Answers), answered)}
+	all := f.Sample(0, "")
+	parts := []Message{Say("%s %d", Term(f.Answers), all.Answered)}
 	if f.Unanswered > 0 {
 		parts = append(parts, Say("unanswered %d", f.Unanswered))
 	}
-	if answered > 0 {
-		median := f.nthLatency((answered + 1) / 2)
-		parts = append(parts, Say("median latency %v, worst %v", median, f.nthLatency(answered)))
+	if all.Answered > 0 {
+		parts = append(parts, Say("median latency %v, worst %v", all.Median, all.Worst))
 	}
 	return Join(", ", parts...)
 }

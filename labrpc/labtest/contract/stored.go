@@ -8,9 +8,11 @@ package contract
 const (
 	// CaseVersion is written whenever possible, so that earlier releases can read the file.
 	CaseVersion = 1
-	// VariedCaseVersion is the newest version. It adds the header field "varied", which says that
-	// the scenario's setup, such as whether servers take snapshots, was drawn from the seed.
+	// VariedCaseVersion adds the header field "varied", which says that the scenario's setup, such
+	// as whether servers take snapshots, was drawn from the seed.
 	VariedCaseVersion = 2
+	// MethodCaseVersion is the newest version. It adds the field "method" of a fault.
+	MethodCaseVersion = 3
 )
 
 // Release is the sequence number of this release of the library. A case records it, because

@@ -2,6 +2,7 @@ package fault
 
 import (
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -68,10 +69,10 @@ func (a *Active) Begin(f *Fault) {
 		a.stage.Complain("fault %q: %v", f, err)
 		return
 	}
-	for _, name := range f.names() {
+	for _, name := range f.Names() {
 		if !a.stage.Knows(name) {
-			a.stage.Complain("fault %q: unknown name %q; add a machine before its faults begin",
-				f, name)
+			a.stage.Complain("fault %q: unknown name %q; at that time, the machines are %s",
+				f, name, strings.Join(a.stage.Nodes(), ", "))
 			return
 		}
 	}

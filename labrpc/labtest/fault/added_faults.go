@@ -30,7 +30,9 @@ type Added struct {
 	// Aimed is a comma-separated list of aimed faults, such as "isolate=leader@1s..4s": see
 	// [Added.Aims].
 	Aimed string
-	// File names a file of faults: see [Added.Listed].
+	// Swept is the one setting that has a range or a list of values: see [Added.Points].
+	Swept string
+	// File names a file of faults: see [Added.WithFile].
 	File string
 	// Load is a time of the run until which the usual load lasts, at least.
 	Load time.Duration
@@ -38,6 +40,9 @@ type Added struct {
 	// with faults, so that the two can be compared.
 	Control bool
 }
+
+// IsControl reports whether a has the setting "drop=0%", and no fault beside it.
+func (a Added) IsControl() bool { return a == Added{For: a.For, Load: a.Load, Control: true} }
 
 // swarmName is the name under which users add a [Swarm].
 const swarmName = "swarm"
@@ -69,9 +74,10 @@ func AddedSettings(takes func(setting string) bool) string {
 	if takes(CrashLeaderSetting) {
 		add(CrashLeaderSetting, "crash the leader every 3s, and restart it 1.5s later")
 	}
-	add(fileSetting+"=FILE", "add the faults that this file lists, one JSON object per line")
+	add(fileSetting+"=FILE", "add the faults that this file lists: lines like these, or JSON objects")
 	add("for=10s", "end all added faults after this much virtual time, at the latest")
 	add("load=30s", "keep the usual clients going until this time, at least")
+	add("drop=0%..50%", "a sweep: run six values of one number, or a list such as 0%,10%,30%")
 	add(swarmName, "a mix of some of the following faults, drawn from the seed")
 	for _, g := range append(Generators(), OptionalGenerators()...) {
 		if takes(g.Name) {
@@ -121,18 +127,23 @@ func (a *Added) Set(text string) error {
 
 // setAll applies each of the comma-separated settings in text.
 func (a *Added) setAll(text string) error {
-	for setting := range strings.SplitSeq(text, ",") {
-		name, value, _ := strings.Cut(setting, "=")
-		if err := a.set(strings.TrimSpace(name), strings.TrimSpace(value)); err != nil {
+	for _, setting := range splitSettings(text) {
+		var err error
+		if _, values, _ := cutValues(setting); values != "" {
+			err = a.setSwept(setting)
+		} else {
+			name, value, _ := strings.Cut(setting, "=")
+			err = a.set(strings.TrimSpace(name), strings.TrimSpace(value))
+		}
+		if err != nil {
 			return err
 		}
 	}
+	if _, err := a.Points(); err != nil {
+		return err
+	}
 	if a.IsZero() {
 		return errors.New("it adds no fault")
-	}
-	// Beside other faults, drop=0% means nothing.
-	if *a != (Added{For: a.For, Load: a.Load, Control: true}) {
-		a.Control = false
 	}
 	return nil
 }
@@ -184,7 +195,7 @@ func (a *Added) setDrop(value string) error {
 	if err != nil {
 		return err
 	}
-	if a.Drop != 0 {
+	if a.Drop != 0 || a.Control {
 		return errors.New("drop is given twice")
 	}
 	a.Drop = percent
@@ -259,59 +270,72 @@ func (a Added) String() string {
 		settings = append(settings, CrashLeaderSetting)
 	}
 	settings = append(settings, splitList(a.Aimed)...)
+	if a.Swept != "" {
+		settings = append(settings, a.Swept)
+	}
 	if a.File != "" {
 		settings = append(settings, fileSetting+"="+a.File)
 	}
 	return strings.Join(settings, ",")
 }
 
-// OnLinks returns the faults that apply a.Drop and a.Delay to all links. Their times are not set.
-func (a Added) OnLinks() Schedule {
-	var faults Schedule
-	add := func(c *labrpc.Conditions) {
-		faults = append(faults, Fault{Kind: KindLink, Nodes: []string{"*"}, Link: c})
-	}
-	if a.Drop > 0 {
-		add(dropping(a.Drop))
-	}
-	if a.Delay > 0 {
-		add(delaying(a.Delay))
-	}
-	return faults
+// A Plain is a setting with a number that is not aimed, such as "drop=30%" or "crash=1s".
+type Plain struct {
+	Name  string        // the setting
+	Kind  string        // of its faults
+	Every time.Duration // the time from one fault to the next; 0 if there is only one, at once
+	// Draw returns a fault for some of the nodes. ok is false if they are too few.
+	Draw func(r *rand.Rand, nodes []string) (f Fault, ok bool)
 }
 
-// DrawPartition returns a random split of nodes into two groups, which lasts for half of
-// a.Partition. If there is only one node, it is isolated from its clients instead.
-func (a Added) DrawPartition(r *rand.Rand, nodes []string) Fault {
-	if len(nodes) == 1 {
-		return Fault{For: a.Partition / 2, Kind: KindIsolate, Nodes: nodes}
+// Plains returns the plain settings of a.
+func (a Added) Plains() (all []Plain) {
+	onLinks := func(c *labrpc.Conditions) func(*rand.Rand, []string) (Fault, bool) {
+		return func(*rand.Rand, []string) (Fault, bool) {
+			return Fault{Kind: KindLink, Nodes: []string{"*"}, Link: c}, true
+		}
+	}
+	for _, p := range []Plain{
+		{Added{Drop: a.Drop}.String(), KindLink, 0, onLinks(dropping(a.Drop))},
+		{Added{Delay: a.Delay}.String(), KindLink, 0, onLinks(delaying(a.Delay))},
+		{Added{Partition: a.Partition}.String(), KindPartition, a.Partition, a.drawPartition},
+		{Added{Crash: a.Crash}.String(), KindCrash, a.Crash, a.drawCrash},
+	} {
+		if p.Name != "" {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// drawPartition returns a random split of nodes into two groups, which lasts for half of
+// a.Partition.
+func (a Added) drawPartition(r *rand.Rand, nodes []string) (f Fault, ok bool) {
+	if len(nodes) < 2 {
+		return Fault{}, false
 	}
 	side := sample(r, nodes, 1+r.IntN(len(nodes)/2))
 	return Fault{For: a.Partition / 2, Kind: KindPartition,
-		Groups: [][]string{side, without(nodes, side...)}}
+		Groups: [][]string{side, without(nodes, side...)}}, true
 }
 
-// DrawCrash returns a crash of a random node, which lasts for half of a.Crash.
-func (a Added) DrawCrash(r *rand.Rand, nodes []string) Fault {
-	return Fault{For: a.Crash / 2, Kind: KindCrash, Nodes: sample(r, nodes, 1), Mode: disk.Lose}
+// drawCrash returns a crash of a random node, which lasts for half of a.Crash.
+func (a Added) drawCrash(r *rand.Rand, nodes []string) (f Fault, ok bool) {
+	f = Fault{For: a.Crash / 2, Kind: KindCrash, Nodes: sample(r, nodes, 1), Mode: disk.Lose}
+	return f, true
 }
 
-// DrawNamed draws faults from each generator in a.Generators. All faults end within span. If
-// a.Generators includes "swarm", the parameter swarm names the generators that [Swarm] mixes.
-func (a Added) DrawNamed(
-	r *rand.Rand, nodes []string, span time.Duration, swarm []string,
+// DrawNamed draws faults from one generator of [Added.Named]. All faults end within span. For the
+// name "swarm", the parameter swarm names the generators that [Swarm] mixes.
+func DrawNamed(
+	r *rand.Rand, name string, nodes []string, span time.Duration, swarm []string,
 ) Schedule {
-	var faults Schedule
-	for _, name := range a.Named() {
-		if name == swarmName {
-			faults = append(faults, Swarm(r, nodes, span, swarm...)...)
-			continue
-		}
-		generator, err := findGenerator(name)
-		if err != nil {
-			continue // Only a caller that bypasses Set can supply an unknown name.
-		}
-		faults = append(faults, generator.Draw(r, nodes, span)...)
+	if name == swarmName {
+		return Swarm(r, nodes, span, swarm...)
 	}
-	return faults
+	generator, err := findGenerator(name)
+	if err != nil {
+		return nil // Only a caller that bypasses Set can supply an unknown name.
+	}
+	return generator.Draw(r, nodes, span)
 }

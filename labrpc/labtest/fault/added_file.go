@@ -2,10 +2,15 @@ package fault
 
 import (
 	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
 	"time"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/internal/jsonl"
 )
 
 // isFileName reports whether a setting without a value is meant as the name of a file.
@@ -26,35 +31,70 @@ func (a *Added) setFile(name string) error {
 	return nil
 }
 
-// Listed returns the faults in a.File, which has the format of [Load]. It returns nil if there is
-// no such setting.
-func (a Added) Listed() (Schedule, error) {
+// WithFile reads a.File, if there is one. A line of it has either settings like those of the flag,
+// or a fault in the format of [Load]. WithFile returns a with those settings in place of the file,
+// and those faults.
+func (a Added) WithFile() (all Added, listed Schedule, err error) {
 	if a.File == "" {
-		return nil, nil
+		return a, nil, nil
 	}
 	file, err := os.Open(a.File)
 	if err != nil {
-		return nil, err
+		return a, nil, err
 	}
 	defer file.Close()
-	faults, err := Load(file)
+	all = a
+	err = jsonl.EachLine(file, func(_ int, line []byte) error {
+		if line[0] != '{' {
+			settings, _, _ := strings.Cut(string(line), " #")
+			if err := all.setAll(settings); err != nil || all.Swept == a.Swept {
+				return err
+			}
+			return errors.New("a range or a list of values goes into the flag, not into a file")
+		}
+		var f Fault
+		if err := json.Unmarshal(line, &f); err != nil {
+			return err
+		}
+		listed = append(listed, f)
+		return f.checkLimits()
+	})
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", a.File, err)
+		return a, nil, fmt.Errorf("%s: %w", a.File, err)
 	}
-	if len(faults) == 0 {
-		return nil, fmt.Errorf("%s has no faults", a.File)
+	if all == a && listed == nil {
+		return a, nil, fmt.Errorf("%s has no faults", a.File)
 	}
-	if faults.end() > longestTime {
-		return nil, fmt.Errorf("%s: added faults must end within 1h", a.File)
+	all.File = ""
+	return all, listed, nil
+}
+
+// checkLimits returns an error if f goes beyond what the settings of the flag allow.
+func (f *Fault) checkLimits() error {
+	if f.At > longestTime || f.For > longestTime-f.At {
+		return errors.New("added faults must end within 1h")
 	}
-	return faults, nil
+	if f.Pace != 0 {
+		return setPace(&Fault{}, fmt.Sprint(f.Pace))
+	}
+	delays := []labrpc.Dist{f.Latency}
+	if f.Link != nil {
+		delays = append(delays, f.Link.Delay, f.Link.ReorderBy)
+	}
+	for _, d := range delays {
+		const percentile = 0.99 // An exponential distribution has no longest value.
+		if max(d.Sample(0, percentile), d.Sample(percentile, percentile)) > longestTime {
+			return fmt.Errorf("a delay or a latency is at most 1h, not %v", d)
+		}
+	}
+	return nil
 }
 
 // LoadUntil returns the time of a run until which its load must last: a.Load, or the end of the
 // last aimed or listed fault that has a fixed time.
 func (a Added) LoadUntil() time.Duration {
+	a, faults, _ := a.WithFile() // The run reports the error.
 	until := a.Load
-	faults, _ := a.Listed() // The run reports the error.
 	for _, aim := range a.Aims() {
 		until = max(until, aim.Until)
 		if aim.On == "" && (aim.Every == 0 || aim.Fault.At > 0) {
@@ -69,11 +109,11 @@ func (a Added) LoadUntil() time.Duration {
 }
 
 // WithoutFile returns the settings for a saved case. The case lists the faults of a.File itself,
-// and needs only the length of the load from it.
+// and needs only the settings and the length of the load from it.
 func (a Added) WithoutFile() Added {
-	if a.File != "" {
-		a.Load = a.LoadUntil()
-		a.File = ""
+	all, listed, _ := a.WithFile()
+	if listed != nil {
+		all.Load = a.LoadUntil()
 	}
-	return a
+	return all
 }

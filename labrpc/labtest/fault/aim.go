@@ -3,6 +3,7 @@ package fault
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -37,6 +38,7 @@ const (
 	RoleAny      = "any"      // one server
 	RoleMinority = "minority" // just under half of a group
 	RoleMajority = "majority" // just over half of a group
+	RoleClient   = "client"   // one client that is making requests
 
 	// These exist in suites that say who leads.
 	RoleLeader    = "leader"   // the leader of a group
@@ -44,24 +46,28 @@ const (
 	EventElection = "election" // another server has become the leader of a group
 )
 
-// Against returns one strike of a, at the given victims. others are the remaining servers.
-func (a Aim) Against(victims, others []string) Fault {
-	f := a.Fault
+// Against returns one strike of a, at the given victims. others are the remaining servers. If there
+// are none, a partition or a cut separates the victims from each other. ok is false if that leaves
+// nobody to be separated from.
+func (a Aim) Against(victims, others []string) (f Fault, ok bool) {
+	f = a.Fault
 	f.At = 0
-	separatesServers := f.Kind == KindPartition || f.Kind == KindCut
-	switch {
-	case !separatesServers:
-		f.Nodes = victims
-	case len(others) == 0: // Only the clients are left to be separated from.
-		return Fault{For: f.For, Kind: KindIsolate, Nodes: victims}
-	case f.Kind == KindPartition:
-		f.Groups = [][]string{victims, others}
-	case len(f.From) > 0:
-		f.From, f.To = others, victims
-	default:
-		f.From, f.To = victims, others
+	groups := [][]string{victims, others}
+	if len(others) == 0 {
+		groups, others = slices.Collect(slices.Chunk(victims, 1)), victims
 	}
-	return f
+	switch {
+	case f.Kind == KindPartition:
+		f.Groups = groups
+	case f.Kind == KindCut && len(f.From) > 0:
+		f.From, f.To = others, victims
+	case f.Kind == KindCut:
+		f.From, f.To = victims, others
+	default:
+		f.Nodes = victims
+		return f, true
+	}
+	return f, len(groups) > 1
 }
 
 // The limits and the default of the times in an aim's notation.
@@ -94,11 +100,14 @@ func parseAim(what, value string) (Aim, error) {
 	if whom == "" || isNumeric(whom) {
 		return aim, fmt.Errorf("%s needs a name or a role, as in %[1]s=%s@2s", what, RoleAny)
 	}
-	aim.Whom = whom
 
 	var err error
 	if aim.Fault, err = parseEffect(what); err != nil {
 		return aim, err
+	}
+	aim.Whom, aim.Fault.Method = cutMethod(whom)
+	if aim.Fault.Method != "" && !aim.Fault.AffectsMessages() {
+		return aim, fmt.Errorf("%s affects no messages, so it can't be aimed at an RPC", what)
 	}
 	if period != "" {
 		if aim.Every, err = parseTime("a period", period, shortestPeriod); err != nil {
@@ -119,8 +128,18 @@ func parseAim(what, value string) (Aim, error) {
 	if aim.Every > 0 && aim.Fault.For >= aim.Every {
 		return aim, errors.New("a fault must be shorter than its period")
 	}
-	sample := aim.Against([]string{whom}, []string{"*"})
+	sample, _ := aim.Against([]string{aim.Whom}, []string{"*"})
 	return aim, sample.Check()
+}
+
+// cutMethod splits "leader.Raft.AppendEntries" into "leader" and "Raft.AppendEntries". The name of
+// an RPC begins with a capital letter.
+func cutMethod(whom string) (rest, method string) {
+	at := regexp.MustCompile(`\.\p{Lu}`).FindStringIndex(whom)
+	if at == nil {
+		return whom, ""
+	}
+	return whom[:at[0]], whom[at[0]+1:]
 }
 
 // cutPeriod splits "kv/1/2s" into "kv/1" and "2s". Names have slashes too, but no unit of time.
@@ -220,7 +239,9 @@ func AimHelp(takes func(Fault) bool, targets string) string {
 			lines = append(lines, fmt.Sprintf("  %-18s %s", name, e.doc))
 		}
 	}
-	lines = append(lines, "  The amount after a colon is optional. The time is one of:",
+	lines = append(lines,
+		"  A fault of the network may be for one RPC, as in drop:100%=*.RequestVote.",
+		"  The amount after a colon is optional. The time is one of:",
 		aimTimesHelp, targets)
 	return strings.Join(lines, "\n")
 }

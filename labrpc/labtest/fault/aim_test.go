@@ -33,6 +33,8 @@ func TestAimNotation(t *testing.T) {
 		"slowdisk:1s=follower":   {whom: "follower", strike: "slowdisk v latency=constant(1s)"},
 		"hold=any@move..+3s/10s": {whom: "any", on: "move", every: 10 * s, strike: "for 3s hold v"},
 		"hold=any@1s..9s/2s":     {whom: "any", at: s, every: 2 * s, strike: "for 1s hold v"},
+		"drop:100%=kv/1.Raft.RequestVote@2s": {whom: "kv/1", at: 2 * s,
+			strike: "for 1.5s link v method=Raft.RequestVote dropRequest=1 dropReply=1"},
 		"drop=50%/2s": {whom: "*", every: 2 * s,
 			strike: "for 1s link v dropRequest=0.5 dropReply=0.5"},
 		"drop=50%@1s..2s": {whom: "*", at: s,
@@ -41,7 +43,8 @@ func TestAimNotation(t *testing.T) {
 		var added, again Added
 		require.NoError(t, added.Set(text), text)
 		aim := added.Aims()[0]
-		strike := aim.Against([]string{"v"}, []string{"o"}).String()[len("0.000000s "):]
+		f, _ := aim.Against([]string{"v"}, []string{"o"})
+		strike := f.String()[len("0.000000s "):]
 		require.Equal(t, want, meaning{aim.Whom, aim.On, aim.Fault.At, aim.Every, strike}, text)
 		require.NoError(t, again.Set(added.String()))
 		require.Equal(t, added, again)
@@ -53,9 +56,24 @@ func TestEachEffectMakesAValidFault(t *testing.T) {
 		var added Added
 		require.NoError(t, added.Set(e.name+"=any/1s"))
 		for _, others := range [][]string{nil, {"b"}} {
-			strike := added.Aims()[0].Against([]string{"a"}, others)
+			strike, ok := added.Aims()[0].Against([]string{"a", "c"}, others)
+			require.True(t, ok)
 			require.NoError(t, strike.Check(), e.name)
+			require.Equal(t, e.fault.Kind, strike.Kind)
 		}
+	}
+}
+
+func TestServersWithoutOthersAreSeparatedFromEachOther(t *testing.T) {
+	for _, text := range []string{"partition=*", "cut-to=*", "cut-from=*"} {
+		var added Added
+		require.NoError(t, added.Set(text))
+		strike, _ := added.Aims()[0].Against(on("a", "b"), nil)
+		s := newFakeStage("a", "b")
+		s.begin(strike)
+		require.Equal(t, on("ab", "ba"), s.cuts("a", "b", "client"), text)
+		_, ok := added.Aims()[0].Against(on("a"), nil)
+		require.False(t, ok, text)
 	}
 }
 
@@ -83,6 +101,8 @@ func TestMistakesInAims(t *testing.T) {
 		"isolat=leader":               "did you mean isolate?",
 		"hold=a@1s,hold=a@1s":         "hold=a@1s is given twice",
 		"file=a.jsonl,b.jsonl":        "two files of faults",
+		"drop=0%,drop=10%":            "drop is given twice",
+		"crash=leader.RequestVote":    "can't be aimed at an RPC",
 		"file=":                       "file takes the name of a file",
 		"slow-disk:fast=leader@1s..":  "slow-disk takes a time",
 		"delay:fast=leader@1s..+10ms": "delay takes a time",
@@ -95,11 +115,12 @@ func TestNoLossIsARunToCompareWith(t *testing.T) {
 	var control, other Added
 	require.NoError(t, control.Set("drop=0%"))
 	require.False(t, control.IsZero())
-	require.Empty(t, control.OnLinks())
+	require.True(t, control.IsControl())
+	require.Empty(t, control.Plains())
 	require.Equal(t, "drop=0%", control.String())
 
 	require.NoError(t, other.Set("drop=0%,crash=1s"))
-	require.Equal(t, Added{Crash: time.Second}, other)
+	require.False(t, other.IsControl())
 }
 
 func TestFileOfAddedFaults(t *testing.T) {
@@ -107,21 +128,29 @@ func TestFileOfAddedFaults(t *testing.T) {
 	var added Added
 	require.NoError(t, added.Set(path))
 	require.Equal(t, "file="+path, added.String())
-	_, err := added.Listed()
+	_, _, err := added.WithFile()
 	require.ErrorIs(t, err, os.ErrNotExist)
 
 	const crash = `{"at":"1s","kind":"crash","nodes":["a"]}`
 	for contents, want := range map[string]string{
 		"# nothing\n":        "has no faults",
 		crash + "\nnonsense": "line 2",
-		`{"at":"2h","kind":"crash","nodes":["a"]}`: "must end within 1h",
+		`{"at":"2h","kind":"crash","nodes":["a"]}`:             "must end within 1h",
+		`{"at":"1s","kind":"skew","nodes":["a"],"pace":1e9}`:   "skew takes a factor",
+		`{"at":"1s","kind":"link","nodes":["a"],"delay":"9h"}`: "at most 1h",
+		`{"at":"1s","kind":"crsh","nodes":["a"]}`:              "did you mean crash?",
+		"drop=1%\n\ndrop=2%":                                   "line 3: drop is given twice",
+		"other.txt":                                            "two files of faults",
 	} {
 		require.NoError(t, os.WriteFile(path, []byte(contents), 0o600))
-		_, err = added.Listed()
+		_, _, err = added.WithFile()
 		require.ErrorContains(t, err, want)
 	}
-	require.NoError(t, os.WriteFile(path, []byte("\ufeff"+crash+"\r\n"), 0o600))
-	faults, err := added.Listed()
+	mixed := "\ufeff" + crash + "\r\ndrop=1%, hold=leader@commit # why\r\n"
+	require.NoError(t, os.WriteFile(path, []byte(mixed), 0o600))
+	all, faults, err := added.WithFile()
 	require.NoError(t, err)
+	require.Equal(t, "drop=1%,hold=leader@commit", all.String())
+	require.Equal(t, "drop=1%,load=2s,hold=leader@commit", added.WithoutFile().String())
 	require.Equal(t, Schedule{{At: time.Second, Kind: KindCrash, Nodes: []string{"a"}}}, faults)
 }

@@ -9,7 +9,7 @@
 // Each entry ends with the JSON fields that the kind uses besides "at" and "for". A question mark
 // marks an optional field. In the descriptions, "these nodes" are the names in the field nodes,
 // "the senders" are the names in from, "the receivers" are those in to, and "the end" is the end
-// of the fault.
+// of the fault. The kinds that select links also take the field method: see [Fault.Method].
 //
 //   - backup: these nodes' disks are copied, for a later olddisk (nodes)
 //   - clients: these nodes are cut off from the clients, but not from other nodes (nodes)

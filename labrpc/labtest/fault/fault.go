@@ -11,6 +11,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/words"
 )
 
 // A Fault is one thing that goes wrong for a period of virtual time, such as a crash or a
@@ -32,6 +33,10 @@ type Fault struct {
 	Link   *labrpc.Conditions // the loss, delay and so on that a link fault adds to [Healthy]
 	Mode   disk.CrashMode     // what a crash does to unsynced writes; "" means disk.Keep
 	Pace   float64            // the seconds by which a skewed clock advances per second
+
+	// Method limits a fault of links to the requests and replies of one RPC, such as "RequestVote"
+	// or "Raft.RequestVote".
+	Method string
 
 	// N is a number whose meaning depends on the kind:
 	//
@@ -59,6 +64,9 @@ type Fault struct {
 func (f *Fault) Check() error {
 	spec := kinds[f.Kind]
 	if spec == nil {
+		if near := words.Near(f.Kind, Kinds()); near != nil {
+			return fmt.Errorf("there is no kind %q of faults; did you mean %s?", f.Kind, near[0])
+		}
 		return fmt.Errorf("there is no kind %q of faults, only %s", f.Kind,
 			strings.Join(Kinds(), ", "))
 	}
@@ -90,6 +98,27 @@ func (f *Fault) Check() error {
 // Instant reports whether f has no duration, like a restart.
 func (f *Fault) Instant() bool { return kinds[f.Kind] != nil && kinds[f.Kind].instant }
 
+// AffectsMessages reports whether f acts on the network.
+func (f *Fault) AffectsMessages() bool {
+	spec := kinds[f.Kind]
+	return spec != nil && (spec.affectsLink != nil || spec.networkWide)
+}
+
+// AffectsWrites reports whether f acts on the writes of a running machine.
+func (f *Fault) AffectsWrites() bool { return diskKinds[f.Kind] != nil }
+
+// ActsByHits reports whether f leaves a run as it is until its first hit: see [Stage.Hit].
+func (f *Fault) ActsByHits() bool {
+	spec := kinds[f.Kind]
+	return spec != nil && (spec.affectsLink != nil || f.AffectsWrites())
+}
+
+// SelectsMethod reports whether f applies to an RPC, which is given as "Service.Method".
+func (f *Fault) SelectsMethod(method string) bool {
+	_, withoutService, _ := strings.Cut(method, ".")
+	return f.Method == "" || f.Method == method || f.Method == withoutService
+}
+
 // kindWithArticle returns a phrase for error messages, such as "a crash" or "an isolate".
 func (f *Fault) kindWithArticle() string {
 	if strings.ContainsRune("aeiou", rune(f.Kind[0])) {
@@ -101,8 +130,8 @@ func (f *Fault) kindWithArticle() string {
 // crashMode returns f.Mode, or its default.
 func (f *Fault) crashMode() disk.CrashMode { return cmp.Or(f.Mode, disk.Keep) }
 
-// names returns all names of machines and clients that f mentions.
-func (f *Fault) names() []string {
+// Names returns all names of machines and clients that f mentions.
+func (f *Fault) Names() []string {
 	return slices.Concat(f.Nodes, f.From, f.To, slices.Concat(f.Groups...))
 }
 

@@ -17,6 +17,7 @@ const (
 	fieldGroups     field = "groups"
 	fieldLatency    field = "latency"
 	fieldLongest    field = "longest"
+	fieldMethod     field = "method"
 	fieldMode       field = "mode"
 	fieldN          field = "n"
 	fieldNodes      field = "nodes"
@@ -28,7 +29,7 @@ const (
 
 // allFields lists the fields in alphabetical order.
 var allFields = []field{
-	fieldConditions, fieldFrom, fieldGroups, fieldLatency, fieldLongest, fieldMode,
+	fieldConditions, fieldFrom, fieldGroups, fieldLatency, fieldLongest, fieldMethod, fieldMode,
 	fieldN, fieldNodes, fieldPace, fieldRate, fieldSite, fieldTo,
 }
 
@@ -54,6 +55,8 @@ func (f *Fault) isSet(name field) bool {
 		return !f.Latency.IsZero()
 	case fieldLongest:
 		return f.Longest != 0
+	case fieldMethod:
+		return f.Method != ""
 	case fieldMode:
 		return f.Mode != ""
 	case fieldN:
@@ -85,6 +88,8 @@ func (f *Fault) unset(name field) {
 		f.Latency = labrpc.Dist{}
 	case fieldLongest:
 		f.Longest = 0
+	case fieldMethod:
+		f.Method = ""
 	case fieldMode:
 		f.Mode = ""
 	case fieldN:
@@ -138,6 +143,7 @@ func (f *Fault) unusedFields() []field {
 	requiredFields := spec.requiredFields(f)
 	return slices.DeleteFunc(slices.Clone(allFields), func(name field) bool {
 		return slices.Contains(requiredFields, name) ||
-			slices.Contains(spec.fields, optional(name))
+			slices.Contains(spec.fields, optional(name)) ||
+			(name == fieldMethod && spec.affectsLink != nil)
 	})
 }

@@ -26,6 +26,9 @@ func (f Fault) Message() contract.Message {
 func (f *Fault) describeEffect() contract.Message {
 	d := description{head: contract.Term(f.Kind)}
 	d.addTargets(f)
+	if f.Method != "" {
+		d.addSetting("method", f.Method)
+	}
 	if f.Link != nil {
 		d.addConditions(f.Link)
 	}

@@ -22,6 +22,7 @@ type faultJSON struct {
 	Groups [][]string `json:"groups,omitempty"`
 	From   []string   `json:"from,omitempty"`
 	To     []string   `json:"to,omitempty"`
+	Method string     `json:"method,omitzero"`
 	*labrpc.Conditions
 	Mode    disk.CrashMode `json:"mode,omitzero"`
 	Pace    float64        `json:"pace,omitzero"`
@@ -45,6 +46,7 @@ func (f Fault) MarshalJSON() ([]byte, error) {
 		Groups:     f.Groups,
 		From:       f.From,
 		To:         f.To,
+		Method:     f.Method,
 		Conditions: f.Link,
 		Mode:       f.Mode,
 		Pace:       f.Pace,
@@ -97,6 +99,7 @@ func (j *faultJSON) toFault() (Fault, error) {
 		Groups:  j.Groups,
 		From:    j.From,
 		To:      j.To,
+		Method:  j.Method,
 		Link:    j.Conditions,
 		Mode:    j.Mode,
 		Pace:    j.Pace,

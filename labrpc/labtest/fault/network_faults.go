@@ -142,8 +142,9 @@ func (a *Active) layers() []*labrpc.Layer {
 func (a *Active) layerOf(f *activeFault, quorum []string) *labrpc.Layer {
 	layer := &labrpc.Layer{
 		Conditions: f.spec.conditions,
-		Selects: func(from, to, _ string) bool {
-			return f.spec.affectsLink(f.Fault, from, to) && !isShielded(quorum, from, to)
+		Selects: func(from, to, method string) bool {
+			return f.spec.affectsLink(f.Fault, from, to) && !isShielded(quorum, from, to) &&
+				(f.Method == "" || f.SelectsMethod(method))
 		},
 		Hit: func(effect string) {
 			a.stage.Hit(f.Fault, "")

@@ -87,7 +87,7 @@ func (s Schedule) Validate(nodes []string) error {
 		if err := f.Check(); err != nil {
 			return fmt.Errorf("fault %q: %w", f, err)
 		}
-		for _, name := range f.names() {
+		for _, name := range f.Names() {
 			known := IsClient(name) ||
 				slices.ContainsFunc(nodes, func(n string) bool { return Matches(name, n) })
 			if !known {

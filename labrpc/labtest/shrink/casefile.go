@@ -119,6 +119,9 @@ func (c *Case) header() header {
 	if c.Varied {
 		h.Version = contract.VariedCaseVersion
 	}
+	if slices.ContainsFunc(c.Faults, func(f fault.Fault) bool { return f.Method != "" }) {
+		h.Version = contract.MethodCaseVersion
+	}
 	if c.Until > 0 {
 		h.Until = c.Until.String()
 	}
@@ -211,7 +214,7 @@ func (p *caseParser) parseLine(lineNumber int, line []byte) error {
 
 // parseHeader parses and validates a header, and returns a case without faults or operations.
 func parseHeader(line []byte) (*Case, error) {
-	if err := format.CheckJSON("case", line, "version", contract.VariedCaseVersion); err != nil {
+	if err := format.CheckJSON("case", line, "version", contract.MethodCaseVersion); err != nil {
 		return nil, err
 	}
 	var h header

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"6.824/labrpc/labtest/disk"
@@ -11,8 +12,7 @@ import (
 	"6.824/labrpc/labtest/internal/checks"
 )
 
-// This file starts the aimed faults and the file of faults that a user has added, and names the
-// user's faults that never happened.
+// This file starts the aimed faults and the file of faults that a user has added.
 
 // leaderCrashes is the setting crash=leader. Its period, which [fault.AddedHelp] states, leaves
 // time for an election and for some work under the new leader.
@@ -35,25 +35,30 @@ func (w *World) startAddedAims() {
 
 // startAddedAim starts one aimed fault of the user, on an actor with the given name.
 func (w *World) startAddedAim(target fault.Aim, actor string) {
-	added := w.added
+	added, s := w.added, w.addSetting(target.Name)
 	a := &aim{
-		Aim:    target,
-		actor:  actor,
-		isOver: added.ended.Load,
-		mayHit: func(machine string) bool { return w.mayGetAddedFault(target.Fault.Kind, machine) },
-		inject: func(f fault.Fault) {
+		Aim:     target,
+		setting: s,
+		actor:   actor,
+		isOver:  added.ended.Load,
+		mayHit:  func(machine string) bool { return w.mayGetAddedFault(&target.Fault, machine) },
+		inject: func(f fault.Fault, victims []string) {
+			// A pattern also stands for the machines that come later.
+			isPattern := strings.HasSuffix(target.Whom, "*") && f.Nodes != nil
+			if isPattern && f.AffectsMessages() && !w.sparesSome() {
+				f.Nodes, victims = []string{target.Whom}, []string{target.Whom}
+			}
 			if target.Every == 0 {
 				added.outlast(w.Now() + f.For)
 			}
 			// A replayed plan already contains the strikes. It still searches for victims, because
 			// that runs the servers' code, and so is part of the history.
 			if w.config.Plan == nil {
-				w.scheduleAt(w.Now()+strikeDelay, actor, func() { w.beginAddedFault(f) })
+				w.scheduleAt(w.Now()+strikeDelay, actor, func() { w.beginAddedFault(s, f, victims) })
 			}
 		},
 		followsSetup: true,
 	}
-	added.aims = append(added.aims, a)
 	period := target.Every
 	w.startAim(a, min(period, added.span, cmp.Or(added.For, period),
 		cmp.Or(added.firstWithin, period)))
@@ -73,72 +78,46 @@ func (w *World) startListedFaults() {
 	if w.config.Plan != nil { // The plan has these faults.
 		return
 	}
-	faults, err := added.Listed()
-	if err != nil {
-		w.FailCheck(checkValidSchedule, "%v", err)
+	if added.fileErr != nil {
+		w.FailCheck(checkValidSchedule, "%v", added.fileErr)
 	}
-	for i, f := range faults {
-		a := &aim{Aim: fault.Aim{Fault: f, Name: f.String()}, obstacle: checks.MissedTime}
-		added.aims = append(added.aims, a)
-		w.scheduleAt(f.At, fmt.Sprintf("added file %06d", i), func() { w.beginListedFault(a) })
+	for i, f := range added.listed {
+		s := w.addSetting(f.String())
+		w.scheduleAt(f.At, fmt.Sprintf("added file %06d", i), func() { w.beginListedFault(s, f) })
 	}
 }
 
 // beginListedFault begins a fault of the user's file, unless the scenario lacks or spares one of
 // its machines.
-func (w *World) beginListedFault(a *aim) {
-	f := a.Fault
+func (w *World) beginListedFault(s *setting, f fault.Fault) {
 	servers := w.serverNames()
-	named := slices.Concat(f.Nodes, f.From, f.To, slices.Concat(f.Groups...))
 	isSpared := func(machine string) bool {
-		return fault.Among(named, machine) && !w.mayGetAddedFault(f.Kind, machine)
+		return fault.Among(f.Names(), machine) && !w.mayGetAddedFault(&f, machine)
 	}
 	switch {
 	case w.added.ended.Load():
 	case fault.Schedule{f}.Validate(servers) != nil:
-		w.noteObstacle(a, checks.MissedName)
+		w.noteObstacle(s, checks.MissedName)
 	case slices.ContainsFunc(servers, isSpared):
-		w.noteObstacle(a, checks.MissedSpared)
+		w.noteObstacle(s, checks.MissedSpared)
 	default:
-		a.struck = true
-		w.beginAddedFault(f)
+		w.beginAddedFault(s, f, victimsOf(f))
 	}
 }
 
-// mayGetAddedFault reports whether a machine may get an aimed or listed fault of the given kind.
-func (w *World) mayGetAddedFault(kind, machine string) bool {
-	crashes := kind == fault.KindCrash || kind == fault.KindRestart ||
+// mayCrash reports whether a machine must restart from its disk after a fault of the given kind.
+func mayCrash(kind string) bool {
+	return kind == fault.KindCrash || kind == fault.KindRestart ||
 		kind == fault.KindCrashAtWrite || kind == fault.KindFailWrites
-	if w.isSpared(kind, machine) || (crashes && w.isSpared(fault.KindCrash, machine)) {
-		return false
-	}
-	return slices.Contains(w.addedFaultTargets(allKinds), machine)
 }
 
-// countMissedFaults counts each fault of the user that never happened, under the reason.
-func (w *World) countMissedFaults() {
-	if w.config.Plan != nil {
-		return
+// mayGetAddedFault reports whether a machine or a client may get an aimed or listed fault.
+func (w *World) mayGetAddedFault(f *fault.Fault, name string) bool {
+	switch {
+	case w.isSpared(f.Kind, name), mayCrash(f.Kind) && w.isSpared(fault.KindCrash, name):
+		return false
+	case fault.IsClient(name):
+		return f.AffectsMessages() || w.Machine(name) != nil
 	}
-	for _, f := range w.config.Faults {
-		if f.At > w.ending.at {
-			w.Count(checks.MissedTime + f.String())
-		}
-	}
-	if w.added == nil {
-		return
-	}
-	for _, a := range w.added.aims {
-		// These two may have an effect without a hit: a pause on the messages of code without a
-		// gate, and a slow disk on a write that outlasts it.
-		kind := a.Fault.Kind
-		hitsTell := kind != fault.KindPause && kind != fault.KindSlowDisk
-		hasNoHits := hitsTell && w.Counter(fault.HitCounter(kind)) == 0
-		switch {
-		case !a.struck:
-			w.Count(a.obstacle + a.Name)
-		case hasNoHits && !w.hasSkippedSteps(): // Without persistence, a crash is an isolation.
-			w.Count(checks.MissedEffect + a.Name)
-		}
-	}
+	return slices.Contains(w.addedFaultTargets(allKinds), name)
 }

@@ -2,13 +2,13 @@ package sim
 
 import (
 	"cmp"
-	"math/rand/v2"
 	"slices"
 	"sync/atomic"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/trace"
@@ -18,7 +18,10 @@ import (
 // executes the scenario's own steps (the "script"), then a standard client load, and finally
 // checks that the system recovers: see recovery.go. World.mu guards the non-atomic fields.
 type addedFaults struct {
-	fault.Added
+	fault.Added                // with the settings of its file
+	listed      fault.Schedule // the other faults of that file
+	fileErr     error          // why it can't be read
+
 	span          time.Duration // how long the load runs
 	hasCustomSpan bool          // whether span comes from [Config.Span], not from the default
 	swarm         []string      // the generators to mix if the user asks for "swarm"
@@ -26,20 +29,23 @@ type addedFaults struct {
 	limit         time.Duration // the time limit; it applies to script and recovery separately
 
 	loadUntil atomic.Int64 // the load runs at least until this time of the run
+	lastEnd   atomic.Int64 // the time at which an added fault has last ended
 
 	held             atomic.Bool // the faults must not begin before [World.OnRecovery]
-	begun            atomic.Bool // an added fault has begun
+	begun            atomic.Bool // an added fault may have changed the run
 	ended            atomic.Bool // the added faults are over
 	stopped          atomic.Bool // the scenario's script has been stopped
+	stoppedEarly     atomic.Bool // that was before its end
 	inHook           atomic.Bool // an event callback of the stopped script is running
 	healthy          atomic.Bool // all faults have ended, so liveness checks apply
 	progressUnproven atomic.Bool // a failure during the load or the recovery was ignored
 
-	faults          []*fault.Fault      // the added faults so far
-	targets         []*Machine          // the machines that may get faults; nil means all
-	spared          map[string][]string // exempt machines, by kind of fault
-	aims            []*aim              // the aimed faults, and those of the file
-	countersAtStart map[string]int64    // the run's counters when the added faults began
+	faults          []*fault.Fault           // the added faults so far
+	targets         []*Machine               // the machines that may get faults; nil means all
+	spared          map[string][]string      // exempt machines, by kind of fault
+	settings        []*setting               // the faults as the user has written them
+	strikes         map[*fault.Fault]*strike // of all settings
+	countersAtStart map[string]int64         // the run's counters when the added faults began
 
 	startLoad      func() (finish func())       // starts the load's clients; may be nil
 	checkProgress  func()                       // checks that the system recovered; may be nil
@@ -57,6 +63,9 @@ type addedFaults struct {
 
 // allKinds stands for all kinds of faults in [World.SpareFrom].
 const allKinds = "*"
+
+// HasAddedFaults reports whether the user has added faults to the run.
+func (w *World) HasAddedFaults() bool { return w.added != nil }
 
 // HoldAddedFaults keeps added faults from beginning until [World.OnRecovery] is called. It is for
 // a system that takes time to set up.
@@ -84,6 +93,22 @@ func (w *World) SpareFrom(kind string, machines ...string) {
 	}
 }
 
+// Expose lets machines that were added after [World.OnRecovery] get added faults, too.
+func (w *World) Expose(machines ...*Machine) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.added != nil && w.added.targets != nil {
+		w.added.targets = slices.Concat(w.added.targets, machines)
+	}
+}
+
+// sparesSome reports whether any machine is exempt from all added faults.
+func (w *World) sparesSome() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.added.spared[allKinds] != nil
+}
+
 // isSpared reports whether a machine is exempt from added faults of the given kind.
 func (w *World) isSpared(kind, machine string) bool {
 	w.mu.Lock()
@@ -98,18 +123,14 @@ func newAddedFaults(c *Config) *addedFaults {
 	if c.Added.IsZero() {
 		return nil
 	}
-	a := &addedFaults{Added: c.Added, span: cmp.Or(c.Span, 10*time.Second), swarm: c.Swarm,
+	a := &addedFaults{span: cmp.Or(c.Span, 10*time.Second), swarm: c.Swarm,
 		hasCustomSpan: c.Span != 0, limit: c.Limit, spared: map[string][]string{},
-		actors: map[*stalls.Owner]bool{}, waiting: map[*stalls.Owner]*linear.Operation{}}
-	hasPlan := c.Plan != nil // A replayed plan already contains the added faults.
-	a.begun.Store(a.Control || (hasPlan && !a.mayComeLate()))
-	a.outlast(a.LoadUntil())
+		strikes: map[*fault.Fault]*strike{},
+		actors:  map[*stalls.Owner]bool{}, waiting: map[*stalls.Owner]*linear.Operation{}}
+	a.Added, a.listed, a.fileErr = c.Added.WithFile()
+	a.outlast(c.Added.LoadUntil())
 	return a
 }
-
-// mayComeLate reports whether the user, not the seed, has chosen the time of a fault. A saved case
-// has Load in place of File.
-func (a *addedFaults) mayComeLate() bool { return a.Aimed != "" || a.File != "" || a.Load > 0 }
 
 // scheduleAddedFaults lets the added faults begin just after the scenario has added its machines,
 // unless the scenario calls [World.HoldAddedFaults].
@@ -151,12 +172,14 @@ func (w *World) startAddedFaults() {
 	if w.config.Plan != nil { // The plan's schedule already contains the added faults.
 		return
 	}
-	for _, f := range a.OnLinks() {
-		w.beginAddedFault(f)
+	for _, plain := range a.Plains() {
+		w.startPlain(plain)
 	}
-	w.addPeriodically(fault.KindPartition, a.Partition, a.DrawPartition)
-	w.addPeriodically(fault.KindCrash, a.Crash, a.DrawCrash)
-	w.addFromGenerators()
+	var generators []*setting
+	for _, name := range a.Named() {
+		generators = append(generators, w.addSetting(name))
+	}
+	w.addFromGenerators(generators)
 }
 
 // hasLoad reports whether the suite has configured a load to follow the script, or at least a
@@ -166,8 +189,11 @@ func (a *addedFaults) hasLoad() bool { return a.startLoad != nil || a.hasCustomS
 
 // addedFaultTargets returns the machines that may now get an added fault of the given kind.
 func (w *World) addedFaultTargets(kind string) (names []string) {
+	w.mu.Lock()
+	targets := w.added.targets
+	w.mu.Unlock()
 	for _, m := range w.Machines() {
-		isTarget := w.added.targets == nil || slices.Contains(w.added.targets, m)
+		isTarget := targets == nil || slices.Contains(targets, m)
 		isSpared := fault.IsClient(m.name) || w.isSpared(allKinds, m.name) ||
 			w.isSpared(kind, m.name)
 		alreadyDown := kind == fault.KindCrash && !m.Up()
@@ -178,72 +204,91 @@ func (w *World) addedFaultTargets(kind string) (names []string) {
 	return names
 }
 
-// addPeriodically calls draw once per period, starting at a random offset, and begins the fault
-// that draw returns. A period of 0 disables the fault.
-func (w *World) addPeriodically(kind string, period time.Duration,
-	draw func(*rand.Rand, []string) fault.Fault) {
-	if period == 0 {
-		return
-	}
-	a := w.added
-	name := "added " + kind
+// startPlain begins the fault of a plain setting now or, if that has a period, one in each period,
+// from a random offset.
+func (w *World) startPlain(plain fault.Plain) {
+	a, s := w.added, w.addSetting(plain.Name)
+	name := "added " + plain.Kind
 	r := w.Rand(name)
 	var next func()
 	next = func() {
-		if nodes := w.addedFaultTargets(kind); nodes != nil {
-			w.beginAddedFault(draw(r, nodes))
+		if nodes := w.addedFaultTargets(plain.Kind); nodes == nil {
+			w.noteObstacle(s, checks.MissedSpared)
+		} else if f, ok := plain.Draw(r, nodes); ok {
+			w.beginAddedFault(s, f, victimsOf(f))
+		} else {
+			w.noteObstacle(s, checks.MissedOthers)
 		}
-		if !a.ended.Load() {
-			w.scheduleAt(w.Now()+period, name, next)
+		if plain.Every > 0 && !a.ended.Load() {
+			w.scheduleAt(w.Now()+plain.Every, name, next)
 		}
 	}
-	first := time.Duration(r.Int64N(int64(min(period, a.span, cmp.Or(a.For, period)))))
+	if plain.Every == 0 {
+		next()
+		return
+	}
+	latest := min(plain.Every, a.span, cmp.Or(a.For, plain.Every))
+	first := time.Duration(r.Int64N(int64(latest)))
 	w.scheduleAt(w.Now()+first-a.headStart(first), name, next)
 }
 
 // addFromGenerators draws faults from the generators that the user named. Each call covers one
 // period, which is at most as long as the load, and schedules another call for the next period.
-func (w *World) addFromGenerators() {
+func (w *World) addFromGenerators(generators []*setting) {
 	const name = "added generators"
 	a := w.added
-	if a.Generators == "" || a.ended.Load() {
+	if generators == nil || a.ended.Load() {
 		return
 	}
 	span := min(a.span, cmp.Or(a.For, a.span))
-	if nodes := w.addedFaultTargets(allKinds); nodes != nil {
-		faults := a.DrawNamed(w.Rand(name), nodes, span, a.swarm)
+	nodes := w.addedFaultTargets(allKinds)
+	for _, s := range generators {
+		if nodes == nil {
+			w.noteObstacle(s, checks.MissedSpared)
+			continue
+		}
+		faults := fault.DrawNamed(w.Rand(name+" "+s.name), s.name, nodes, span, a.swarm)
 		var headStart time.Duration
 		if len(faults) > 0 {
 			headStart = a.headStart(faults.Sorted()[0].At)
 		}
 		for _, f := range faults {
-			w.scheduleAt(w.Now()+f.At-headStart, name, func() { w.beginAddedFault(f) })
+			w.scheduleAt(w.Now()+f.At-headStart, name,
+				func() { w.beginAddedFault(s, f, victimsOf(f)) })
 		}
 	}
-	w.scheduleAt(w.Now()+span, name, w.addFromGenerators)
+	w.scheduleAt(w.Now()+span, name, func() { w.addFromGenerators(generators) })
 }
 
-// beginAddedFault begins f now, unless the added faults have ended or f targets an exempt machine.
-func (w *World) beginAddedFault(f fault.Fault) {
+// beginAddedFault begins f now, as a strike of s, unless the added faults have ended, f targets an
+// exempt machine, or the code could not survive it.
+func (w *World) beginAddedFault(s *setting, f fault.Fault, victims []string) {
 	a := w.added
-	if a.ended.Load() || w.rec.isClosed() || len(w.Machines()) == 0 {
-		return
-	}
 	isExempt := func(node string) bool { return w.isSpared(f.Kind, node) }
-	if slices.ContainsFunc(f.Nodes, isExempt) {
+	switch {
+	case a.ended.Load() || w.rec.isClosed() || len(w.Machines()) == 0:
+		return
+	case slices.ContainsFunc(f.Nodes, isExempt):
+		w.noteObstacle(s, checks.MissedSpared)
+		return
+	case mayCrash(f.Kind) && w.SkipIfMissing(contract.Persistence):
+		w.noteObstacle(s, checks.MissedPersistence)
 		return
 	}
 	// A fault on all links must leave out the links of the machines that are spared.
-	if a.spared[allKinds] != nil && slices.Contains(slices.Concat(f.Nodes, f.From), "*") {
+	if w.sparesSome() && slices.Contains(slices.Concat(f.Nodes, f.From), "*") {
 		f.Nodes = w.addedFaultTargets(allKinds)
 		f.From = nil
 		f.To = nil
 	}
 	f.At = w.Now()
 	f.Added = true
-	f = w.makeSurvivable(f)
-	a.begun.Store(true)
-	w.schedule(fault.Schedule{f}, "the user", beforeRun)
+	one := fault.Schedule{f}
+	w.mu.Lock()
+	st := &strike{fault: &one[0], victims: victims}
+	s.strikes, a.strikes[st.fault] = append(s.strikes, st), st
+	w.mu.Unlock()
+	w.schedule(one, "the user", beforeRun)
 }
 
 // mayBegin reports whether the scheduled fault f is still wanted. Added faults are canceled when
@@ -274,7 +319,7 @@ func (w *World) endAddedFaults() {
 // number of answered operations. If the run records no operations, it is the number of delivered
 // messages.
 func (w *World) countWork() {
-	if !w.addedFaultsBegun() {
+	if !w.addedFaultsBegun() && !w.added.IsControl() {
 		return
 	}
 	before := w.added.countersAtStart

@@ -31,23 +31,27 @@ type aiming struct {
 	aims          []*aim
 	hasEvents     atomic.Bool // an aim waits for an event; lets World.Awaits skip the lock
 	watchesLeader atomic.Bool // an actor looks out for elections
+
+	// These are kept only if an aim is about clients or about an RPC: see World.watchRequests.
+	lastRequest map[string]time.Duration // by client
+	methods     map[string]bool          // the RPCs that were called
 }
 
-// An aim is a [fault.Aim] at work. World.mu guards the last four fields.
+// An aim is a [fault.Aim] at work. World.mu guards the last three fields.
 type aim struct {
 	fault.Aim
+	*setting
 	actor  string // the name of its actor, and of its random stream
 	random *rand.Rand
-	isOver func() bool               // reports whether it must not strike any more
-	mayHit func(machine string) bool // reports whether a machine may be a victim
-	inject func(fault.Fault)         // begins a strike, after strikeDelay
+	isOver func() bool                           // reports whether it must not strike any more
+	mayHit func(machine string) bool             // reports whether a machine may be a victim
+	inject func(f fault.Fault, victims []string) // begins a strike, after strikeDelay
 	// followsSetup means that the aim starts with the system, so that any leader is a new one.
 	followsSetup bool
 
-	due      time.Duration // the earliest time for the next strike, from the start of the run
-	struck   bool
-	signals  int    // how many events it has looked at
-	obstacle string // why it has not struck: a prefix of a counter, such as [checks.MissedEvent]
+	due     time.Duration // the earliest time for the next strike, from the start of the run
+	struck  bool
+	signals int // how many events it has looked at
 }
 
 // hasExpired reports whether the time for the aim's strikes has passed.
@@ -67,11 +71,12 @@ func (a *Actor) Aim(target fault.Aim) (stop func()) {
 		target.Until += w.Now()
 	}
 	w.startAim(&aim{
-		Aim:    target,
-		actor:  actor,
-		isOver: func() bool { return stopped.Load() || w.scriptIsStopped() },
-		mayHit: func(string) bool { return true },
-		inject: func(f fault.Fault) {
+		Aim:     target,
+		setting: new(setting),
+		actor:   actor,
+		isOver:  func() bool { return stopped.Load() || w.scriptIsStopped() },
+		mayHit:  func(string) bool { return true },
+		inject: func(f fault.Fault, _ []string) {
 			f.At = strikeDelay
 			w.inject(actor, fault.Schedule{f})
 		},
@@ -87,9 +92,11 @@ func (w *World) startAim(a *aim, maxOffset time.Duration) {
 	if a.Every > 0 && a.On == "" && a.due == w.Now() {
 		a.due += time.Duration(a.random.Int64N(int64(maxOffset)))
 	}
-	a.obstacle = checks.MissedTime
+	if fault.IsClient(a.Whom) || a.Fault.Method != "" {
+		w.watchRequests()
+	}
 	if a.On != "" {
-		a.obstacle = checks.MissedEvent
+		w.noteObstacle(a.setting, checks.MissedEvent)
 		w.aiming.hasEvents.Store(true)
 	}
 	w.mu.Lock()
@@ -189,9 +196,13 @@ func (w *World) strike(a *aim, victims []string) {
 	a.struck = true
 	a.due = w.Now() + a.Every
 	w.mu.Unlock()
-	f := a.Against(victims, others)
+	f, ok := a.Against(victims, others)
+	if !ok {
+		w.noteObstacle(a.setting, checks.MissedOthers)
+		return
+	}
 	if a.Until > 0 && f.For > 0 {
 		f.For = min(f.For, max(a.Until-w.Now(), strikeDelay))
 	}
-	a.inject(f)
+	a.inject(f, victims)
 }

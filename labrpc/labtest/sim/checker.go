@@ -211,7 +211,8 @@ func (w *World) checkQuotas() *Violation {
 	if !unmet {
 		return nil
 	}
-	scenarioWasModified := w.faults.override != nil || w.hasSkippedSteps() || w.addedFaultsBegun()
+	scenarioWasModified := w.faults.override != nil || w.hasSkippedSteps() ||
+		w.addedFaultsBegun() || (w.added != nil && w.added.stoppedEarly.Load())
 	if scenarioWasModified {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 // none has begun yet, since the run would otherwise have none. EndOfWork reports whether they end.
 // Any goroutine may call it, also repeatedly.
 func (w *World) EndOfWork() (faultsEnd bool) {
-	if w.added == nil || (!w.addedFaultsBegun() && !w.added.mayComeLate()) {
+	if w.added == nil || (!w.addedFaultsBegun() && w.added.isDrawn()) {
 		return false
 	}
 	// Wait a microsecond, so that a replay ends the faults between the same two events.
@@ -22,6 +22,12 @@ func (w *World) EndOfWork() (faultsEnd bool) {
 	}
 	w.scheduleAt(at, "added faults over", w.endAddedFaults)
 	return true
+}
+
+// isDrawn reports whether the seed, not the user, chooses the times of all faults. A saved case has
+// Load in place of the listed faults.
+func (a *addedFaults) isDrawn() bool {
+	return a.Aimed == "" && a.listed == nil && a.Load == 0 && !a.IsControl()
 }
 
 // replaysAddedFaultsAfter reports whether the run replays a plan with an added fault that lasts

@@ -66,8 +66,8 @@ func isPanicOfSuite() bool {
 // the run starts standard clients and then checks that the system recovers. If the excused failure
 // comes from these later phases, tryExcuse also records that progress is unproven.
 func (w *World) tryExcuse(check Check, b Breach) bool {
-	isRunningUnderFaults := w.addedFaultsBegun() && !w.Failed() && !w.rec.isClosed()
-	if !isRunningUnderFaults || !w.isExcused(check, b) {
+	isDisturbed := w.addedFaultsBegun() || w.scriptIsStopped()
+	if !isDisturbed || w.Failed() || w.rec.isClosed() || !w.isExcused(check, b) {
 		return false
 	}
 	a := w.added

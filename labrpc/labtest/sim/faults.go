@@ -81,7 +81,7 @@ func (w *World) schedule(s fault.Schedule, actor string, injectedAt moment) {
 			if !w.mayBegin(f) {
 				return
 			}
-			if f.Added && w.added != nil { // In a replay, nothing else says so.
+			if f.Added && w.added != nil && !f.ActsByHits() {
 				w.added.begun.Store(true)
 			}
 			w.faults.active.Begin(f)

@@ -242,7 +242,7 @@ func TestFaultThatMakesNoSenseFailsTheRun(t *testing.T) {
 		w.Inject(fault.Schedule{{Kind: "crash", Nodes: []string{"clark/0"}}})
 		w.Sleep(time.Second)
 	})
-	require.ErrorContains(t, res.Violation, `unknown name "clark/0"; add a machine before`)
+	require.ErrorContains(t, res.Violation, `unknown name "clark/0"; at that time, the machines`)
 }
 
 func runSeed(t *testing.T, seed int64, faults fault.Schedule, scenario func(*World)) (*Outcome,

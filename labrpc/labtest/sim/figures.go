@@ -34,7 +34,7 @@ type ownFigure struct {
 }
 
 // HasFigures reports whether the run ends with figures. If not, a suite need not collect any.
-func (w *World) HasFigures() bool { return w.added != nil }
+func (w *World) HasFigures() bool { return w.HasAddedFaults() }
 
 // TimeOperation adds an operation that began at the given time to the figures of a run with added
 // faults. Call answered when it has ended. label says what is counted, such as "jobs done", and

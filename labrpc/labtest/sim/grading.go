@@ -50,14 +50,12 @@ func (w *World) hasSkippedSteps() bool {
 		func(part contract.Part) bool { return w.Counter(part.Missed()) > 0 })
 }
 
-// makeSurvivable replaces a crash of limited duration by an isolation of the same machines if the
-// code has no persistence. Otherwise it returns f unchanged.
+// makeSurvivable replaces a scenario's crash of limited duration by an isolation of the same
+// machines if the code has no persistence. Otherwise it returns f unchanged.
 func (w *World) makeSurvivable(f fault.Fault) fault.Fault {
 	isCrash := f.Kind == fault.KindCrash || f.Kind == fault.KindCrashAtWrite
-	endsWithRestart := isCrash && (f.For > 0 || f.Added)
-	if endsWithRestart && w.SkipIfMissing(contract.Persistence) {
-		return fault.Fault{At: f.At, For: f.For, Kind: fault.KindIsolate, Nodes: f.Nodes,
-			Added: f.Added}
+	if isCrash && f.For > 0 && w.SkipIfMissing(contract.Persistence) {
+		return fault.Fault{At: f.At, For: f.For, Kind: fault.KindIsolate, Nodes: f.Nodes}
 	}
 	return f
 }

@@ -88,7 +88,7 @@ func (w *World) outcome(end bubble.Outcome) *Outcome {
 		w.countUnusedFacilities()
 	}
 	if violation == nil {
-		w.countMissedFaults()
+		w.countSettings()
 	}
 	if w.added != nil {
 		w.countRecovery(violation)

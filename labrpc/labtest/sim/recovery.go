@@ -32,8 +32,9 @@ const maxScriptSpans = 6
 // was stopped early.
 //
 // Call OnRecovery once the system is set up. Machines added later are exempt from added crashes
-// and partitions. Actors and hooks started later are stopped with the scenario. Without
-// OnRecovery, added faults end at [World.Heal], and liveness checks apply from then on.
+// and partitions, unless they are passed to [World.Expose]. Actors and hooks started later are
+// stopped with the scenario. Without OnRecovery, added faults end at [World.Heal], and liveness
+// checks apply from then on.
 func (w *World) OnRecovery(check func()) {
 	if a := w.added; a != nil {
 		targets := w.Machines()
@@ -61,7 +62,7 @@ func (w *World) OnLoad(start func() (finish func())) {
 	}
 }
 
-// addedFaultsBegun reports whether an added fault has begun.
+// addedFaultsBegun reports whether an added fault may have changed the run.
 func (w *World) addedFaultsBegun() bool { return w.added != nil && w.added.begun.Load() }
 
 // scriptIsStopped reports whether [World.stopScript] has been called.
@@ -124,6 +125,7 @@ func (w *World) stopScript(check string) {
 		return
 	}
 	if check != "" {
+		w.added.stoppedEarly.Store(true)
 		w.Count(contract.Unjudged + check)
 		w.Annotate("", "the scenario stops, since added faults may break this check: %s",
 			contract.Term(check))
@@ -186,7 +188,7 @@ func (w *World) runRecovery(scriptIsComplete bool) {
 		m.disk.Repair()
 	}
 	w.undoScript() // Repeat this, since an actor of the script runs on until its next sleep.
-	w.Annotate("", "all faults have ended")
+	w.annotateFinalCheck()
 	a.healthy.Store(true)
 	finish()
 	a.checkProgress()
@@ -197,6 +199,29 @@ func (w *World) runRecovery(scriptIsComplete bool) {
 			endRun = w.end
 		}
 	}
+}
+
+// annotateFinalCheck says in the story that the second phase begins. If the added faults have ended
+// earlier, it says when, and how soon a client got an answer.
+func (w *World) annotateFinalCheck() {
+	ended := time.Duration(w.added.lastEnd.Load())
+	if ended == 0 || ended == w.Now() {
+		w.Annotate("", "the final check begins")
+		return
+	}
+	answered := w.Now()
+	for _, op := range w.allWaits() {
+		if op.answered && op.to >= ended {
+			answered = min(answered, op.to)
+		}
+	}
+	if answered == w.Now() {
+		w.Annotate("", "the final check begins; the last added fault ended at %v",
+			ended.Round(time.Millisecond))
+		return
+	}
+	w.Annotate("", "the final check begins; the last added fault ended at %v, and the next "+
+		"answer came at %v", ended.Round(time.Millisecond), answered.Round(time.Millisecond))
 }
 
 // limitRecovery fails the run if it is still going on when the time limit has passed after the

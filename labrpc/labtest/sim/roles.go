@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/checks"
 )
@@ -52,6 +53,8 @@ func (w *World) findersOf(whom string) []finder {
 	switch whom {
 	case fault.RoleAny:
 		return []finder{func(*Actor) [][]string { return eachAlone(w.serverNames()) }}
+	case fault.RoleClient:
+		return []finder{func(*Actor) [][]string { return eachAlone(w.busyClients()) }}
 	case fault.RoleMinority:
 		return []finder{w.partsOfGroups(func(size int) int { return (size - 1) / 2 })}
 	case fault.RoleMajority:
@@ -152,46 +155,92 @@ func (w *World) concernedVictims(actor *Actor, a *aim, concerned []string) []str
 // candidates returns the candidates of a finder that a may hit, and that are not down already.
 func (w *World) candidates(actor *Actor, a *aim, find finder) (candidates [][]string) {
 	if a.On == "" {
-		w.noteObstacle(a, checks.MissedRole)
+		w.noteObstacle(a.setting, checks.MissedRole)
 	}
+	isUp := func(name string) bool { return w.Machine(name) == nil || w.Machine(name).Up() }
 	for _, machines := range find(actor) {
 		machines = w.withoutSpared(a, machines)
-		if slices.ContainsFunc(machines, stage{w}.Up) {
+		if slices.ContainsFunc(machines, isUp) {
 			candidates = append(candidates, machines)
 		}
 	}
 	return candidates
 }
 
-// namedVictims returns the machines that a names and may hit, or nil if there are none.
+// namedVictims returns the machines or clients that a names and may hit, or nil if there are none.
+// The name * stands for the servers alone.
 func (w *World) namedVictims(a *aim) []string {
-	named := slices.DeleteFunc(w.serverNames(),
-		func(name string) bool { return !fault.Matches(a.Whom, name) })
+	named := slices.DeleteFunc(w.everybody(), func(name string) bool {
+		return !fault.Matches(a.Whom, name) || fault.IsClient(name) != fault.IsClient(a.Whom)
+	})
 	if len(named) == 0 {
-		w.noteObstacle(a, checks.MissedName)
+		w.noteObstacle(a.setting, checks.MissedName)
 	}
 	return w.withoutSpared(a, named)
 }
 
 // withoutSpared returns those of the machines that exist and that a may hit, or nil.
 func (w *World) withoutSpared(a *aim, machines []string) (allowed []string) {
-	existing := w.serverNames()
 	for _, name := range machines {
-		if slices.Contains(existing, name) && a.mayHit(name) {
+		exists := w.Machine(name) != nil || fault.IsClient(name)
+		if exists && a.mayHit(name) {
 			allowed = append(allowed, name)
 		}
 	}
 	if allowed == nil && len(machines) > 0 {
-		w.noteObstacle(a, checks.MissedSpared)
+		w.noteObstacle(a.setting, checks.MissedSpared)
 	}
 	return allowed
 }
 
-// noteObstacle records why a can't strike now.
-func (w *World) noteObstacle(a *aim, obstacle string) {
+// watchRequests begins to note which clients make requests, and which RPCs there are.
+func (w *World) watchRequests() {
+	w.mu.Lock()
+	isFirst := w.aiming.methods == nil
+	if isFirst {
+		w.aiming.methods, w.aiming.lastRequest = map[string]bool{}, map[string]time.Duration{}
+	}
+	w.mu.Unlock()
+	if !isFirst {
+		return
+	}
+	w.OnMessage(func(e *labrpc.Event) {
+		if e.Kind != labrpc.Sent {
+			return
+		}
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.aiming.methods[e.Method] = true
+		if fault.IsClient(e.From) {
+			w.aiming.lastRequest[e.From] = w.Now()
+		}
+	})
+}
+
+// busyClients returns the clients that have sent a request lately. Many others have finished.
+func (w *World) busyClients() (names []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	a.obstacle = obstacle
+	for name, at := range w.aiming.lastRequest {
+		if w.Now()-at <= rolePollInterval {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// everybody returns the names of all machines, and of the clients that have dialed one.
+func (w *World) everybody() []string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	names := slices.Clone(w.cluster.order)
+	for _, name := range w.cluster.links.senders() {
+		if fault.IsClient(name) && w.cluster.machines[name] == nil {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // electionWatcher names the actor that signals elections.

@@ -80,8 +80,14 @@ func (s stage) SetCourse(unreliable, longReordering bool) {
 }
 
 func (s stage) Began(f fault.Fault)  { s.w.recordEngineEvent(trace.KindBegan, f.Message()) }
-func (s stage) Ended(f fault.Fault)  { s.w.recordEngineEvent(trace.KindEnded, f.Message()) }
 func (s stage) Count(counter string) { s.w.Count(counter) }
+
+func (s stage) Ended(f fault.Fault) {
+	s.w.recordEngineEvent(trace.KindEnded, f.Message())
+	if f.Added && s.w.added != nil {
+		s.w.added.lastEnd.Store(int64(s.w.Now()))
+	}
+}
 
 // Complain fails the run because a fault is invalid.
 func (s stage) Complain(format string, args ...any) {

@@ -45,7 +45,7 @@ func (w *World) stopIfBacklogged() {
 	backlogged := len(a.unanswered) > maxUnanswered &&
 		w.Now()-a.unanswered[maxUnanswered].Call.At >= time.Second
 	w.mu.Unlock()
-	if backlogged && !a.ended.Load() {
+	if backlogged && a.begun.Load() && !a.ended.Load() {
 		w.stopScript(CheckNoRequestWaits.Name)
 	}
 }

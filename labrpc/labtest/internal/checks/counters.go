@@ -35,10 +35,24 @@ const (
 // Prefixes of the counters for a user's faults that never happened, one for each reason. The rest
 // of a counter's name is the fault.
 const (
-	MissedTime   = "fault after the end: "
-	MissedEvent  = "fault without its event: "
-	MissedRole   = "fault without its role: "
-	MissedName   = "fault without its machine: "
-	MissedEffect = "fault without an effect: "
-	MissedSpared = "fault on a spared machine: "
+	MissedTime        = "fault after the end: "
+	MissedEvent       = "fault without its event: "
+	MissedRole        = "fault without its role: "
+	MissedName        = "fault without its machine: "
+	MissedEffect      = "fault without an effect: "
+	MissedSpared      = "fault on a spared machine: "
+	MissedOthers      = "fault without other servers: "
+	MissedPersistence = "fault without persistence: "
+	MissedMethod      = "fault without its RPC: " // the detail lists the RPCs of the run
 )
+
+// Prefixes of the counters for a user's faults that had an effect. The rest is the fault, too.
+const (
+	Struck           = "strikes of "
+	Victim           = "victim of " // the detail is a machine or a client
+	AffectedMessages = "messages affected by "
+	AffectedWrites   = "writes affected by "
+)
+
+// Detail separates a fault from a detail, in the name of a counter.
+const Detail = "\t"

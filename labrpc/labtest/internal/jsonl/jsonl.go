@@ -19,7 +19,7 @@ const MaxLine = 1 << 20
 // maxFile is the maximum size of a file, in bytes.
 const maxFile = 256 << 20
 
-// A LineFunc processes one line of valid JSON. Line numbers start at 1.
+// A LineFunc processes one line. Line numbers start at 1.
 type LineFunc func(lineNumber int, line []byte) error
 
 // Each calls onLine for every line of r that is neither blank nor a comment. It stops at the first
@@ -33,6 +33,23 @@ func Each(r io.Reader, onLine LineFunc) (stopLine int, err error) {
 // EachWithComments is like [Each], but also calls onComment for every line that begins with #.
 func EachWithComments(r io.Reader, onComment func(line []byte),
 	onLine LineFunc) (stopLine int, err error) {
+	return scan(r, onComment, func(lineNumber int, line []byte) error {
+		// Check the syntax first, since that gives the clearest error for a line that is not JSON.
+		if err := json.Unmarshal(line, new(any)); err != nil {
+			return err
+		}
+		return onLine(lineNumber, line)
+	})
+}
+
+// EachLine is like [Each], but the lines need not be JSON.
+func EachLine(r io.Reader, onLine LineFunc) error {
+	_, err := scan(r, func([]byte) {}, onLine)
+	return err
+}
+
+// scan implements [EachWithComments], without its check of the syntax.
+func scan(r io.Reader, onComment func(line []byte), onLine LineFunc) (stopLine int, err error) {
 	scanner := textfile.NewScanner(r, textfile.Limits{Line: MaxLine, File: maxFile})
 	for scanner.Scan() {
 		lineNumber := scanner.Line()
@@ -40,10 +57,6 @@ func EachWithComments(r io.Reader, onComment func(line []byte),
 		if line[0] == '#' {
 			onComment(line)
 			continue
-		}
-		// Check the syntax first, since that gives the clearest error for a line that is not JSON.
-		if err := json.Unmarshal(line, new(any)); err != nil {
-			return lineNumber, lineError(lineNumber, err)
 		}
 		if err := onLine(lineNumber, line); err != nil {
 			return lineNumber, lineError(lineNumber, err)

@@ -21,7 +21,12 @@ func Fault(f fault.Fault) FaultText {
 	if !isKnown {
 		return RecordedFault(f.String())
 	}
-	return describe(&f).lasting(f.For)
+	text := describe(&f)
+	if f.Method != "" {
+		text.Start = contract.Say("only for %s: %s", f.Method, text.Start)
+		text.End = contract.Say("only for %s: %s", f.Method, text.End)
+	}
+	return text.lasting(f.For)
 }
 
 // RecordedFault describes a fault that an event has recorded in the notation of

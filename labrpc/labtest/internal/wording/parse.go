@@ -78,6 +78,8 @@ func parseSetting(f *fault.Fault, word string) bool {
 		f.Latency, _ = labrpc.ParseDist(value)
 	case "rate=":
 		f.Rate, _ = strconv.Atoi(strings.TrimSuffix(value, "B/s"))
+	case "method=":
+		f.Method = value
 	case "site=":
 		f.Site = value
 	case "longest=":

@@ -14,6 +14,7 @@ import (
 	"6.5840/labrpc"
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
+
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
@@ -38,7 +39,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvraft1", nil, opts...)
 	s.HasLeaders = true
-	s.Targets = rafttest.Targets()
+	s.Targets = rafttest.Targets(rafttest.MakeServers("kv", 7)...)
 	s.Excludes = versiontest.Excludes()
 	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{

@@ -11,6 +11,7 @@ import (
 
 	"6.5840/labrpc"
 	"6.5840/versiontest"
+
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
@@ -34,6 +35,7 @@ type Implementation struct {
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv2024", nil, opts...)
+	s.Targets.Machines = []string{server}
 	s.Kinds = checks.Kinds()
 	s.Excludes = map[string]string{"duplicates": "the lab lets a server forget a request once " +
 		"its client has sent the next one"}

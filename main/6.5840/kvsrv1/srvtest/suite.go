@@ -12,6 +12,7 @@ import (
 	kvtest "6.5840/kvtest1"
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
+
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
@@ -26,6 +27,7 @@ type Implementation struct {
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv", nil, opts...)
+	s.Targets.Machines = []string{server}
 	s.Excludes = versiontest.Excludes()
 	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{{Name: "reliable"},

@@ -7,6 +7,7 @@ import (
 
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
+
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
 )
@@ -28,6 +29,7 @@ func (st *Store) add(servers int) int {
 			return versiontest.Serve(p,
 				st.im.start(Peer{p, gid, rsmtest.MaxRaftState(st.world, limit)}))
 		}))
+	st.expose(st.groups[gid].Servers)
 	return int(gid)
 }
 

@@ -14,6 +14,7 @@ import (
 	"6.5840/shardkv1/shardcfg"
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
+
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
@@ -76,6 +77,9 @@ func newStore(w *sim.World, suite *labtest.Suite, im code, setup setup, servers 
 	declareQuotes(w)
 	st := &Store{world: w, suite: suite, im: im, setup: setup, rand: w.Rand("scenario"),
 		groups: make([]*rsmtest.Replicas, 1), moves: watch(w), owners: owners, brake: brakeLoad(w)}
+	if w.HasAddedFaults() {
+		st.signalMoves()
+	}
 	versiontest.StartSingle(w, configServer, kvsrv.StartKVServer)
 	for gid := tester.Tgid(1); servers > 0; gid++ {
 		n := perGroup
@@ -92,7 +96,7 @@ func newStore(w *sim.World, suite *labtest.Suite, im code, setup setup, servers 
 	st.admin = st.Controller()
 	first := shardcfg.MakeShardConfig()
 	first.JoinBalance(map[tester.Tgid][]string{shardcfg.Gid1: st.groups[shardcfg.Gid1].Servers})
-	st.admin.ctrler.InitConfig(first)
+	st.admin.call(func(ctrler Ctrler) { ctrler.InitConfig(first) })
 	return st
 }
 
@@ -115,14 +119,19 @@ func (im code) clerks(w *sim.World) func(client string) versiontest.Clerk {
 	}
 }
 
-// connect returns a client's connection. The configurations name the machines of the groups. The
-// controllers know the server of the configurations by its name in the course.
+// connect returns a client's connection.
 func connect(w *sim.World, client string) *tester.Clnt {
+	return connectBy(func(machine string) *labrpc.ClientEnd { return w.Dial(client, machine) })
+}
+
+// connectBy returns a connection that dials machines. The configurations name the machines of the
+// groups. The controllers know the server of the configurations by its name in the course.
+func connectBy(dial func(machine string) *labrpc.ClientEnd) *tester.Clnt {
 	return tester.NewClnt(func(server string) *labrpc.ClientEnd {
 		if server == tester.ServerName(tester.GRP0, 0) {
 			server = configServer
 		}
-		return w.Dial(client, server)
+		return dial(server)
 	})
 }
 

@@ -18,9 +18,9 @@ import (
 	"6.5840/shardkv1/shardcfg"
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
+
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
-	"6.824/raft/rafttest"
 	"6.824/raft/rsm/rsmtest"
 )
 
@@ -62,7 +62,7 @@ const (
 func Suite[C Ctrler](im Implementation[C], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("shardkv1", nil, opts...)
 	s.HasLeaders = true
-	s.Targets = rafttest.Targets()
+	s.Targets = targets()
 	s.Excludes = versiontest.Excludes()
 	s.Kinds = checks.Kinds()
 	s.Stages = stages

@@ -61,6 +61,9 @@ func (r *runCommand) compareWithSolutions(ctx context.Context) error {
 	}
 
 	r.setHangTimeouts()
+	if r.subject.InjectedFaults.Swept != "" {
+		return r.compareSweeps(ctx, lab, userSuite)
+	}
 	userSuite.Renumber() // Number the tests as in the user's course year.
 	if err := r.requireCourseTestsPass(ctx, userSuite); err != nil {
 		return err

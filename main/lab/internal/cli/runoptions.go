@@ -38,6 +38,7 @@ type runOptions struct {
 	// How to report the results.
 	resultFile   string
 	pageDir      string
+	csvFile      string
 	shrink       bool // minimize the failing runs
 	shrinkBudget time.Duration
 	saveCases    bool // save the minimized runs as regression tests
@@ -52,7 +53,8 @@ type runOptions struct {
 
 var (
 	// compareFlags lists the flags that may be combined with -compare.
-	compareFlags = []string{"compare", "code", "year", "seed", "seeds", "jobs", "patience", "lang"}
+	compareFlags = []string{"compare", "code", "year", "seed", "seeds", "jobs", "patience", "lang",
+		"inject", "csv", "page"}
 
 	// processFlags lists the flags that may be combined with -processes.
 	processFlags = []string{"processes", "code", "race", "v"}
@@ -107,6 +109,7 @@ func (o *runOptions) define(flags *flag.FlagSet) {
 		"write the results to `FILE`, for lab merge; a second start continues an interrupted run")
 	flags.StringVar(&o.pageDir, "page", "",
 		"write each seed's page, with its plot of latencies, and its trace to `DIR`")
+	flags.StringVar(&o.csvFile, "csv", "", "write the table of a sweep of -inject to `FILE`")
 	flags.BoolVar(&o.shrink, "shrink", true, "shrink the failures that are printed in full")
 	flags.DurationVar(&o.shrinkBudget, "budget", time.Minute,
 		"spend at most this wall time on shrinking a failure; "+
@@ -140,7 +143,7 @@ func (o *runOptions) parseInject(value string) error {
 	if faults.File, err = filepath.Abs(faults.File); err != nil { // The tests run elsewhere.
 		return err
 	}
-	_, err = faults.Listed()
+	_, _, err = faults.WithFile()
 	return err
 }
 
@@ -186,6 +189,9 @@ func (o *runOptions) validate(flags *flag.FlagSet) error {
 		}
 	}
 	if err := o.validateModes(flags); err != nil {
+		return err
+	}
+	if err := o.validateSweep(); err != nil {
 		return err
 	}
 	if err := o.preparePageDir(); err != nil {

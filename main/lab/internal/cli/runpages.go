@@ -32,7 +32,7 @@ func (r *runCommand) printPages(out screen.Screen) {
 		fmt.Fprintln(out, out.Say("page: %s", pages[0]))
 	case len(pages) > 1:
 		fmt.Fprintln(out, out.Say("pages: %s and %d more beside it", pages[0], len(pages)-1))
-	case r.pageDir != "":
+	case r.pageDir != "" && r.subject.InjectedFaults.Swept == "":
 		fmt.Fprintln(out, out.Say("no seed has written a page"))
 	}
 }

@@ -44,6 +44,11 @@ func (r *runCommand) reportResults(ctx context.Context) error {
 	note := r.shard.describe()
 	verdict.OtherOutput = r.subject.Announced + r.retryNotices + note + epilogue
 	printVerdictWithNote(r.out, verdict, note)
+	if !verdict.Failed() { // A failure ends the runs of its seed early.
+		if err := r.printSweep(seriesBySuite(r.tallies)); err != nil {
+			return err
+		}
+	}
 	fmt.Fprint(r.out, epilogue)
 	return verdict.Err()
 }

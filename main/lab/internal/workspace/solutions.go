@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"6.824/labrpc/labtest/fault"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/suites"
 )
@@ -32,4 +33,18 @@ func (ws *Workspace) BuildSolutions(ctx context.Context, lab, tinyImportPath, ti
 	tiny.Tests = []string{tinyTest}
 
 	return ws.buildSuites(ctx, []suites.Suite{tiny, reference}, gotool.BuildOptions{})
+}
+
+// BuildReference builds the full reference implementation of a lab, with added faults.
+func (ws *Workspace) BuildReference(ctx context.Context, lab string, faults fault.Added) (
+	*BuiltSuite, error) {
+	reference, _, err := ws.Catalog.Resolve(ctx, lab)
+	if err != nil {
+		return nil, err
+	}
+	built, err := ws.buildSuites(ctx, []suites.Suite{reference}, gotool.BuildOptions{})
+	if err != nil {
+		return nil, err
+	}
+	return built[0], built[0].injectFaults(ctx, faults)
 }

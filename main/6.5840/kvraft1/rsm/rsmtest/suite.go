@@ -19,6 +19,7 @@ import (
 	"6.5840/labrpc"
 	"6.5840/raftapi"
 	tester "6.5840/tester1"
+
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest"
@@ -58,7 +59,7 @@ const Stops labtest.Ability = "stops"
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("rsm", nil, opts...)
 	s.HasLeaders = true
-	s.Targets = rafttest.Targets()
+	s.Targets = rafttest.Targets(rafttest.MakeServers("rsm", 5)...)
 	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{
 		{Name: "4A", Adds: replicas.AboutRestarts, Can: []labtest.Ability{Stops}},

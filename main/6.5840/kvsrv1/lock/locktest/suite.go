@@ -15,6 +15,7 @@ import (
 	"6.5840/kvsrv1/srvtest/tinysrv"
 	kvtest "6.5840/kvtest1"
 	"6.5840/versiontest"
+
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
 )
@@ -34,6 +35,7 @@ type Implementation struct {
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("lock", nil, opts...)
+	s.Targets.Machines = []string{server}
 	s.Excludes = versiontest.Excludes()
 	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{{Name: "reliable"}, {Name: "unreliable", Adds: aboutLosses}}

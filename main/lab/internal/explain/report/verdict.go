@@ -189,7 +189,7 @@ func (v *Verdict) printTables(out screen.Screen) {
 // printInjectedFaults prints statistics on the seeds that ran with -inject, if there were any.
 func (v *Verdict) printInjectedFaults(out screen.Screen) {
 	totals := v.totals()
-	for _, line := range contract.MissedFaults(totals.Counters) {
+	for _, line := range contract.DescribeFaults(totals.Counters) {
 		fmt.Fprintln(out, screen.Wrap(line.In(out.Words), WidthOf(out), "\n  "))
 	}
 	// The counter Disturbed is the number of such seeds.

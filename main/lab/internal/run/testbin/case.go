@@ -118,7 +118,7 @@ func (c *Case) parseComment(line string) error {
 
 // parseJSON decodes and validates the line that names the test.
 func (c *Case) parseJSON(line []byte, lineNumber int) error {
-	if err := format.CheckJSON("case", line, "version", contract.VariedCaseVersion); err != nil {
+	if err := format.CheckJSON("case", line, "version", contract.MethodCaseVersion); err != nil {
 		return err
 	}
 	if err := json.Unmarshal(line, c); err != nil {

@@ -91,8 +91,7 @@ func (b Binary) FaultHelp(ctx context.Context, scenario Scenario) (string, error
 	test, _, _ := strings.Cut(scenario.Test, "/")
 	args := []string{"-test.run", anyOfPattern([]string{test}), "-lab.inject=help"}
 	run := b.runListing(ctx, args)
-	// The exit status tells nothing: the binary exits with 2 after it has printed the list. Every
-	// lab takes the fault "drop".
+	// Every lab takes the fault "drop".
 	if !strings.Contains(run.stdout, "drop=") {
 		return "", fmt.Errorf("%s -lab.inject=help: %v\n%s", b.Package, run.err, run.stderr)
 	}

@@ -1,0 +1,97 @@
+package labtest
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"unicode/utf8"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/curve"
+)
+
+// If a setting of -lab.inject has a range or a list, each seed runs once for each value. To the
+// rest of the kit and to lab, those runs are one, whose figures have a sample for each value.
+
+// runPoints is [runner.run] for settings that may have a sweep. It returns the result of the first
+// value that fails, or else the sum of all.
+func (r *runner) runPoints(verifyDeterminism bool) *result {
+	if r.addedFaults.Swept == "" {
+		return r.run(verifyDeterminism)
+	}
+	points, _ := r.addedFaults.Points() // The flag has reported the error.
+	var sum *result
+	for i, point := range points {
+		one := *r
+		one.addedFaults, one.isPoint = point.Added, true
+		res := one.run(verifyDeterminism && i == len(points)-1)
+		if !res.OK {
+			return res
+		}
+		res.Figures = contract.Figures{Sweep: []contract.Sample{res.Figures.Sample(i, point.Value)}}
+		if sum == nil {
+			sum = res
+		} else {
+			sum.add(res)
+		}
+	}
+	return sum
+}
+
+// add adds the numbers of another run that has passed.
+func (res *result) add(other *result) {
+	both := []*result{res, other}
+	res.Counters = sumCounters(both)
+	res.Figures = sumFigures(both)
+	res.Faults = addCounts(res.Faults, other.Faults)
+	res.Struck = addCounts(res.Struck, other.Struck)
+	res.Digest = fmt.Sprintf("%.8x", sha256.Sum256([]byte(res.Digest+other.Digest)))
+	res.VirtualNS += other.VirtualNS
+	res.WallNS += other.WallNS
+	res.Events += other.Events
+	res.networkBytes += other.networkBytes
+}
+
+// addCounts returns the sums of two sets of counts.
+func addCounts(a, b map[string]int64) map[string]int64 {
+	sums := map[string]int64{}
+	maps.Copy(sums, a)
+	for name, n := range b {
+		sums[name] += n
+	}
+	return sums
+}
+
+// validateCSVFlag returns an error if -lab.csv is set, but has nothing to write or would overwrite
+// an input.
+func validateCSVFlag() error {
+	switch {
+	case *flags.csv == "":
+	case addedFaults.Swept == "":
+		return errors.New("-lab.csv needs a sweep, such as -lab.inject=drop=0%..50%")
+	case isSameFile(*flags.csv, addedFaults.File) || isSameFile(*flags.csv, *flags.faults):
+		return errors.New("-lab.csv names a file of faults")
+	}
+	return nil
+}
+
+// printSweep prints the table of a sweep, given the figures of each suite, and writes its files.
+func printSweep(figures map[string]contract.Figures) error {
+	sweep := curve.Sweep{Variable: addedFaults.Variable()}
+	for _, suite := range slices.Sorted(maps.Keys(figures)) {
+		if samples := figures[suite].Sweep; samples != nil {
+			sweep.Series = append(sweep.Series, curve.Series{Name: suite, Samples: samples})
+		}
+	}
+	if sweep.Series == nil {
+		return nil
+	}
+	fmt.Print(sweep.Table(utf8.RuneCountInString))
+	page, err := sweep.Save(*flags.csv, *flags.pageDir)
+	if page != "" && err == nil {
+		fmt.Println("page:", page)
+	}
+	return err
+}
