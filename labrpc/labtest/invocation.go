@@ -99,7 +99,9 @@ func (in *invocation) end() bool {
 			return false
 		}
 	}
-	return noWorkWarning.IsZero()
+	// A fault that never strikes fails no test, unless go test would then hide that it did not.
+	isExcused := !contract.AnyFaultStruck(in.counterSums) && goTestShowsOutput()
+	return noWorkWarning.IsZero() || isExcused
 }
 
 // printFigures prints the figures of each suite, unless a run has failed and so ended early. The

@@ -62,6 +62,9 @@ func TestOutputOfGoTest(t *testing.T) {
 	out = run(2, byGoTest, "-lab.inject=help")
 	require.Equal(t, out, run(0, byGoTest, "-lab.inject=help", "-test.v=true"))
 	require.Regexp(t, `(?s)^red takes these faults.*\n  one-way-cuts `, out)
+	const neverStrikes = "-lab.inject=crash=nobody/7"
+	require.Contains(t, run(0, "-test.run=Green", neverStrikes), "never happened in 2 runs")
+	run(1, byGoTest, "-test.run=Green", neverStrikes)
 	require.NotRegexp(t, `pauses|bit-rot|crash=leader`, out)
 	require.Contains(t, run(1, "-test.run=Unit", "-lab.inject=swarm"), "-lab.inject had no effect")
 

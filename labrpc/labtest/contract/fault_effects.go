@@ -23,6 +23,9 @@ func DescribeFaults(sums map[string]int64) []Message {
 	return append(struck, missed...)
 }
 
+// AnyFaultStruck reports whether a fault of the user has had an effect in some run.
+func AnyFaultStruck(sums map[string]int64) bool { return len(countersOf(sums, checks.Struck)) > 0 }
+
 // countersOf returns the counters that begin with prefix, by the rest of their names.
 func countersOf(sums map[string]int64, prefix string) map[string]int64 {
 	found := map[string]int64{}
@@ -55,8 +58,8 @@ func describeStrikes(sums map[string]int64) (lines []Message) {
 	return lines
 }
 
-// listVictims lists the victims of some strikes, as in "kv/0 ×3, kv/2 ×1". If they are many, the
-// machines of a group count together.
+// listVictims lists the victims of some strikes, as in "kv/0 ×3, kv/2 ×1". One that all strikes
+// have hit gets no number. If the victims are many, the machines of a group count together.
 func listVictims(counts map[string]int64, strikes int64) Message {
 	const most = 9
 	if len(counts) > most {
@@ -72,7 +75,7 @@ func listVictims(counts map[string]int64, strikes int64) Message {
 		if name == "*" {
 			victim = Say("everybody")
 		}
-		if strikes > 1 && len(counts) > 1 {
+		if counts[name] != strikes {
 			victim = Join(" ", victim, Verbatim(fmt.Sprint("×", counts[name])))
 		}
 		list = append(list, victim)
@@ -82,6 +85,7 @@ func listVictims(counts map[string]int64, strikes int64) Message {
 
 // describeMisses returns a line for each fault and each reason for which it has had no effect.
 func describeMisses(sums map[string]int64) (lines []Message) {
+	methods := slices.Sorted(maps.Keys(countersOf(sums, checks.Called)))
 	for _, reason := range []struct {
 		prefix string
 		why    Message
@@ -94,14 +98,12 @@ func describeMisses(sums map[string]int64) (lines []Message) {
 		{checks.MissedTime, Say("its time fell into the setup, or after the end")},
 		{checks.MissedOthers, Say("there is no other server; isolate cuts off the clients")},
 		{checks.MissedPersistence, Say("the code has no persistence yet, so it must not crash")},
-		{checks.MissedMethod, Say("there was no such RPC, only")},
+		{checks.MissedMethod, Say("there was no such RPC, only %s", strings.Join(methods, ", "))},
 		{checks.MissedEffect, Say("it met nothing that it could affect, such as a write")},
 	} {
 		misses := countersOf(sums, reason.prefix)
-		for _, miss := range slices.Sorted(maps.Keys(misses)) {
-			fault, detail, _ := strings.Cut(miss, checks.Detail)
-			why := Join(" ", reason.why, Verbatim(detail))
-			if runs := misses[miss]; runs == 1 {
+		for _, fault := range slices.Sorted(maps.Keys(misses)) {
+			if runs, why := misses[fault], reason.why; runs == 1 {
 				lines = append(lines, Say("never happened in 1 run: %s (%s)", fault, why))
 			} else {
 				lines = append(lines, Say("never happened in %d runs: %s (%s)", runs, fault, why))

@@ -3,7 +3,6 @@ package sim
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/checks"
@@ -78,7 +77,7 @@ func (w *World) countSettings() {
 			}
 		}
 		if !hasEffect {
-			w.Count(w.whyMissed(s))
+			w.countMiss(s)
 		}
 	}
 }
@@ -97,14 +96,19 @@ func (w *World) countStrike(name string, s *strike) {
 	}
 }
 
-// whyMissed returns the counter for a setting that has had no effect.
-func (w *World) whyMissed(s *setting) string {
+// countMiss counts a setting that has had no effect, under the reason.
+func (w *World) countMiss(s *setting) {
 	if len(s.strikes) == 0 {
-		return s.obstacle + s.name
+		w.Count(s.obstacle + s.name)
+		return
 	}
-	methods := slices.Sorted(maps.Keys(w.aiming.methods))
-	if f := s.strikes[0].fault; f.Method != "" && !slices.ContainsFunc(methods, f.SelectsMethod) {
-		return checks.MissedMethod + s.name + checks.Detail + strings.Join(methods, ", ")
+	methods := slices.Collect(maps.Keys(w.aiming.methods))
+	if f := s.strikes[0].fault; f.Method == "" || slices.ContainsFunc(methods, f.SelectsMethod) {
+		w.Count(checks.MissedEffect + s.name)
+		return
 	}
-	return checks.MissedEffect + s.name
+	w.Count(checks.MissedMethod + s.name)
+	for _, method := range methods {
+		w.Count(checks.Called + method)
+	}
 }

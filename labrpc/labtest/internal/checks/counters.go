@@ -43,7 +43,7 @@ const (
 	MissedSpared      = "fault on a spared machine: "
 	MissedOthers      = "fault without other servers: "
 	MissedPersistence = "fault without persistence: "
-	MissedMethod      = "fault without its RPC: " // the detail lists the RPCs of the run
+	MissedMethod      = "fault without its RPC: "
 )
 
 // Prefixes of the counters for a user's faults that had an effect. The rest is the fault, too.
@@ -53,6 +53,9 @@ const (
 	AffectedMessages = "messages affected by "
 	AffectedWrites   = "writes affected by "
 )
+
+// Called is the prefix of a counter for each RPC of a run that has a [MissedMethod].
+const Called = "runs with the RPC "
 
 // Detail separates a fault from a detail, in the name of a counter.
 const Detail = "\t"

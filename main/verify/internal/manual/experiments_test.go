@@ -3,6 +3,7 @@
 package manual
 
 import (
+	"fmt"
 	"maps"
 	"os"
 	"os/exec"
@@ -60,6 +61,15 @@ func (e experiment) time(label string) time.Duration {
 	return d
 }
 
+// row returns the medians in the row of a sweep's table.
+func (e experiment) row(value string) (r struct{ answered, median, silence, elections float64 }) {
+	medians := regexp.MustCompile(`\(.*?\)`).ReplaceAllString(e.output, "")
+	_, line, _ := strings.Cut(medians, "  "+value+"  ")
+	_, err := fmt.Sscan(line, &r.answered, &r.median, new(float64), &r.silence, &r.elections)
+	require.NoError(e, err, e.output)
+	return r
+}
+
 // The labels of some figures.
 const (
 	median       = "median latency"
@@ -72,11 +82,18 @@ const (
 
 // claims has what experiments.md says about each command, by the command's last word.
 var claims = map[string]func(e experiment){
-	"drop=0%": func(e experiment) { require.Contains(e, e.output, "faults that hit: none") },
-	"drop=30%": func(e experiment) {
-		control := e.control()
-		require.Greater(e, e.time(median), 5*control.time(median))
-		require.Less(e, e.number("answered"), control.number("answered"))
+	"drop=0%..50%": func(e experiment) {
+		none, some := e.row("0%"), e.row("30%")
+		require.InEpsilon(e, none.median, e.row("10%").median, 0.3)
+		require.Greater(e, some.median, 5*none.median)
+		require.Less(e, some.answered, none.answered)
+		require.Greater(e, e.row("50%").elections, 3*none.elections)
+	},
+	"hang-disk=leader@1s..+1s,2s,4s,8s": func(e experiment) {
+		for value, ms := range map[string]float64{"1s": 1000, "2s": 2000, "4s": 3300, "8s": 3300} {
+			require.InEpsilon(e, ms, e.row(value).silence, 0.1, value)
+		}
+		require.Equal(e, e.row("2s").elections+1, e.row("4s").elections)
 	},
 	"crash=leader/2s": func(e experiment) {
 		require.Greater(e, e.number(crashes), 3.0)

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"time"
 
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -15,7 +16,6 @@ type aimWords struct{ effects, roles, events []string }
 
 // readAimWords asks the suite of a test for its words.
 func readAimWords(ctx context.Context, bin binary, test string) (aimWords, error) {
-	// The exit status tells nothing: it is 2 after the help.
 	help, _ := bin.command(ctx, "-test.run=^"+test+"$", "-lab.inject=help").Output()
 	section := func(heading string) (words []string) {
 		// A row of a table has a word, and its description after several spaces.
@@ -38,7 +38,10 @@ func (w aimWords) draw(r *rand.Rand, unit time.Duration) string {
 	someTime := func() string {
 		return sim.LogUniform(r, unit/20, 10*unit).Round(time.Millisecond).String()
 	}
-	effect := pick(w.effects)
+	effect, role := pick(w.effects), pick(w.roles)
+	if role == fault.RoleClient { // It takes only faults of the network.
+		effect = pick([]string{"isolate", "hold", "drop", "delay"})
+	}
 	start := someTime()
 	if w.events != nil && r.IntN(2) == 0 {
 		start = pick(w.events)
@@ -47,5 +50,5 @@ func (w aimWords) draw(r *rand.Rand, unit time.Duration) string {
 	if effect != "restart" { // A restart takes no time.
 		times = append(times, "@"+start+"..", "@"+start+"..+"+someTime())
 	}
-	return effect + "=" + pick(w.roles) + pick(times)
+	return effect + "=" + role + pick(times)
 }

@@ -30,6 +30,9 @@
     - go test ./kvraft -v -run TestConcurrent3A -lab.seeds=20
     - go test ./kvraft -v -run TestConcurrent3A -lab.seed=7 -lab.inject=drop=30%,crash=1s
     - go test ./kvraft -v -run TestConcurrent3A -lab.seed=1 -lab.inject=partition=4s,crash=3s -lab.page=/tmp/pages
+    - go test ./kvraft -v -run TestConcurrent3A -lab.seeds=5 -lab.inject=drop=0%..50% -lab.page=/tmp/pages
+    - go test ./kvraft -v -run TestConcurrent3A -lab.seeds=5 -lab.inject=drop=0%..50% -lab.csv=/tmp/loss.csv
+    - lab run kvraft/TestConcurrent3A -seeds 5 -inject slow-disk:1ms,10ms,100ms=majority -page /tmp/pages
     - go test ./kvraft -v -run TestSwarm -lab.seeds=100
     - {command: go test ./shardctrler, append: -run TestMulti}
     - go test ./shardctrler -v -run TestMulti -lab.seeds=20
@@ -55,8 +58,8 @@
 - name: experiments
   not run: TestExperimentsShowWhatThePageSays runs them
   steps:
-    - go test ./kvraft -v -run TestConcurrent3A -lab.seed=1 -lab.inject=drop=0%
-    - go test ./kvraft -v -run TestConcurrent3A -lab.seed=1 -lab.inject=drop=30%
+    - go test ./kvraft -v -run TestConcurrent3A -lab.seeds=5 -lab.inject=drop=0%..50%
+    - go test ./kvraft -v -run TestConcurrent3A -lab.seeds=3 -lab.inject=hang-disk=leader@1s..+1s,2s,4s,8s
     - go test ./raft -v -run TestBasicAgree2B -lab.seed=1 -lab.inject=crash=leader/2s
     - go test ./raft -v -run TestBasicAgree2B -lab.seed=1 -lab.inject=cut-to=leader@2s..6s
     - go test ./kvraft -v -run TestConcurrent3A -lab.seed=1 -lab.inject=isolate=leader@1s..4s
