@@ -13,7 +13,7 @@ import (
 // runs it has not, with the reason. sums has the counters of those runs. Long lists are cut short.
 func DescribeFaults(sums map[string]int64) []Message {
 	const maxLines = 10
-	struck, missed := describeStrikes(sums), describeMisses(sums)
+	struck, missed := describeStrikes(sums), DescribeMisses(sums)
 	if more := len(struck) - maxLines; more > 1 {
 		struck = append(struck[:maxLines], Say("%d more faults struck", more))
 	}
@@ -58,8 +58,8 @@ func describeStrikes(sums map[string]int64) (lines []Message) {
 	return lines
 }
 
-// listVictims lists the victims of some strikes, as in "kv/0 ×3, kv/2 ×1". One that all strikes
-// have hit gets no number. If the victims are many, the machines of a group count together.
+// listVictims lists the victims of some strikes, as in "kv/0 ×3, kv/2 ×1". There are no numbers
+// if each strike has hit all. If the victims are many, the machines of a group count together.
 func listVictims(counts map[string]int64, strikes int64) Message {
 	const most = 9
 	if len(counts) > most {
@@ -69,13 +69,15 @@ func listVictims(counts map[string]int64, strikes int64) Message {
 		}
 		counts = groups
 	}
+	varies := slices.ContainsFunc(slices.Collect(maps.Values(counts)),
+		func(n int64) bool { return n != strikes })
 	var list []Message
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		victim := Verbatim(name)
 		if name == "*" {
 			victim = Say("everybody")
 		}
-		if counts[name] != strikes {
+		if varies {
 			victim = Join(" ", victim, Verbatim(fmt.Sprint("×", counts[name])))
 		}
 		list = append(list, victim)
@@ -83,8 +85,8 @@ func listVictims(counts map[string]int64, strikes int64) Message {
 	return Join(", ", list...)
 }
 
-// describeMisses returns a line for each fault and each reason for which it has had no effect.
-func describeMisses(sums map[string]int64) (lines []Message) {
+// DescribeMisses returns a line for each fault and each reason for which it has had no effect.
+func DescribeMisses(sums map[string]int64) (lines []Message) {
 	methods := slices.Sorted(maps.Keys(countersOf(sums, checks.Called)))
 	for _, reason := range []struct {
 		prefix string

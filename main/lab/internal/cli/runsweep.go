@@ -98,6 +98,7 @@ func (r *runCommand) compareSweeps(ctx context.Context, lab compare.Lab,
 		return err
 	}
 	series := []curve.Series{{Name: r.out.Say("yours")}, {Name: r.out.Say("ours")}}
+	counters := []map[string]int64{{}, {}}
 	for i, tally := range tallies {
 		if failure := tally.FirstFailure; failure != nil {
 			printParagraph(r.out, contract.Say(
@@ -106,8 +107,16 @@ func (r *runCommand) compareSweeps(ctx context.Context, lab compare.Lab,
 			fmt.Fprint(r.out, r.out.Command(contract.AgainField, failure.Command))
 			return errFailed
 		}
-		side := &series[i/len(yours)]
-		side.Samples = append(side.Samples, tally.Figures.Sweep...)
+		side := i / len(yours)
+		series[side].Samples = append(series[side].Samples, tally.Figures.Sweep...)
+		for name, n := range tally.Counters {
+			counters[side][name] += n
+		}
+	}
+	for side, sums := range counters { // A curve is flat, too, if its fault never strikes.
+		for _, miss := range contract.DescribeMisses(sums) {
+			printParagraph(r.out, contract.Say("%s: %s", series[side].Name, miss))
+		}
 	}
 	if series[0].Samples == nil {
 		return r.localizedError(contract.Say(

@@ -1,0 +1,55 @@
+package labtest
+
+import (
+	"math"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+)
+
+func TestSweepRunsEachValueAndReportsTheFirstThatFails(t *testing.T) {
+	countCrashes := func(w *sim.World) {
+		crashes := int(w.Counter(trace.KindCrash))
+		w.DeclareFigure("crashes", func() (int, bool) { return crashes, true })
+		w.Require(crashes < 8, "few crashes", "", "too many")
+	}
+	res := runRotation(t, "crash=n/1@1s/0s,4s,2s", countCrashes).runPoints(true)
+	require.True(t, res.OK, res.Failure)
+	require.EqualValues(t, 3, res.Counters[contract.Disturbed])
+	own := func(n int64) map[string]int64 { return map[string]int64{"crashes": n} }
+	require.Equal(t, contract.Figures{Sweep: []contract.Sample{{Value: "0s", Own: own(0)},
+		{Point: 1, Value: "4s", Own: own(3)}, {Point: 2, Value: "2s", Own: own(5)}}}, res.Figures)
+
+	res = runRotation(t, "crash=n/1@1s/4s,1s,500ms", countCrashes).runPoints(false)
+	require.Equal(t, "few crashes", res.Check)
+	require.Equal(t, "crash=n/1@1s/1s", res.addedFaults.String())
+}
+
+func TestOutputSaysWhomEachFaultHasStruck(t *testing.T) {
+	res := runRotation(t, "crash=leader@2s/4s,crash=pair@3s..4s", nil).run(false)
+	require.Equal(t, "struck 2 times: crash=leader@2s/4s (n/1 ×1, n/2 ×1)\n"+
+		"struck once: crash=pair@3s..4s (n/0, n/3)",
+		contract.Join("\n", contract.DescribeFaults(res.Counters)...).String())
+}
+
+func TestStoryDatesTheEndOfTheAddedFaults(t *testing.T) {
+	r := runRotation(t, "crash=n/1@2s..3s", func(w *sim.World) {
+		w.OnLoad(func() func() { return func() {} })
+	})
+	var shown []any
+	r.displaySink = func(e sim.Event) { shown = append(shown, e.State) }
+	r.runOnce("", nil)
+	require.Contains(t, shown, "the final check begins; the last added fault ended at 3s")
+}
+
+func TestSeedsTakeNoMemoryBeforeTheyRun(t *testing.T) {
+	defer func(before int) { *flags.seeds = before }(*flags.seeds)
+	*flags.seeds = math.MaxInt32
+	suite := &Suite{Name: "kit"}
+	chosen := suite.chosenTrials(t, Scenario{}, 2)
+	require.EqualValues(t, int64(2*math.MaxInt32+6), chosen.at(5).seed)
+}
