@@ -40,15 +40,15 @@ func (m *message) passes(l *Layer) bool {
 	return l.Selects(way.from, way.to, m.call.method)
 }
 
-// isCutByLayer reports whether m is lost at a layer's cut, and tells each such layer.
-func (m *message) isCutByLayer(p *policy) (isCut bool) {
+// isCutByLayer reports whether m is lost at a layer's cut, and tells the first such layer.
+func (m *message) isCutByLayer(p *policy) bool {
 	for _, l := range p.layers {
 		if l.Cut && m.passes(l) {
 			l.hit("cut")
-			isCut = true
+			return true
 		}
 	}
-	return isCut
+	return false
 }
 
 // isHeldBy reports whether a layer makes m wait.

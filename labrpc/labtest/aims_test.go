@@ -196,6 +196,7 @@ func TestWrongTargetsAreRefused(t *testing.T) {
 		{listed, "crash=node/1", "did you mean n/1?"},
 		{listed, "isolate=client,hold=client/3,drop=*.Vote", ""},
 		{listed, "crash=client/3", "a client takes only faults of the network"},
+		{listed, "isolate=clients", "client* for all"},
 		{listed, "drop=Vote", "for an RPC, write *.Vote"},
 		{listed, "slow-disk:0ms..9ms=any", "not declared to use its simulated machine"},
 		{listed, `{"at":"1s","kind":"crash","nodes":["leader"]}`, "such as crash=leader@2s"},

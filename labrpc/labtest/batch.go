@@ -160,7 +160,8 @@ func (b *batch) runPostponed(index int) {
 	if res == nil {
 		return
 	}
-	if res.OK && res.Digest != first.Digest {
+	isOfOneValue := addedFaults.Swept != "" // first.Digest, while res has the digest of all
+	if res.OK && res.Digest != first.Digest && !isOfOneValue {
 		// The second run had different events, so its success says nothing about the first run.
 		// Report the first run's timeout. finish needs an outcome, and the first one was freed.
 		first.outcome = res.outcome

@@ -100,7 +100,7 @@ func (s *Suite) runScenario(t *testing.T, sc Scenario) {
 		return
 	}
 
-	if err := errors.Join(validateSeedFlags(), validateCSVFlag()); err != nil {
+	if err := errors.Join(validateSeedFlags(), validateSweepFlags()); err != nil {
 		t.Fatal(err)
 	}
 	if sc.Skip != "" {

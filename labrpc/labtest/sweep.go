@@ -1,10 +1,10 @@
 package labtest
 
 import (
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"unicode/utf8"
 
@@ -34,45 +34,26 @@ func (r *runner) runPoints(verifyDeterminism bool) *result {
 		if sum == nil {
 			sum = res
 		} else {
-			sum.add(res)
+			sum.Add(&res.Result)
+			sum.networkBytes += res.networkBytes
 		}
 	}
 	return sum
 }
 
-// add adds the numbers of another run that has passed.
-func (res *result) add(other *result) {
-	both := []*result{res, other}
-	res.Counters = sumCounters(both)
-	res.Figures = sumFigures(both)
-	res.Faults = addCounts(res.Faults, other.Faults)
-	res.Struck = addCounts(res.Struck, other.Struck)
-	res.Digest = fmt.Sprintf("%.8x", sha256.Sum256([]byte(res.Digest+other.Digest)))
-	res.VirtualNS += other.VirtualNS
-	res.WallNS += other.WallNS
-	res.Events += other.Events
-	res.networkBytes += other.networkBytes
-}
-
-// addCounts returns the sums of two sets of counts.
-func addCounts(a, b map[string]int64) map[string]int64 {
-	sums := map[string]int64{}
-	maps.Copy(sums, a)
-	for name, n := range b {
-		sums[name] += n
-	}
-	return sums
-}
-
-// validateCSVFlag returns an error if -lab.csv is set, but has nothing to write or would overwrite
-// an input.
-func validateCSVFlag() error {
+// validateSweepFlags returns an error if a flag needs a sweep, or does not go with one.
+func validateSweepFlags() error {
+	hasSweep, hasFiles := addedFaults.Swept != "", *flags.csv != "" || *flags.pageDir != ""
+	isForPerson := printsReports() && os.Getenv(isolatedVariable) == ""
 	switch {
-	case *flags.csv == "":
-	case addedFaults.Swept == "":
+	case !hasSweep && *flags.csv != "":
 		return errors.New("-lab.csv needs a sweep, such as -lab.inject=drop=0%..50%")
 	case isSameFile(*flags.csv, addedFaults.File) || isSameFile(*flags.csv, *flags.faults):
 		return errors.New("-lab.csv names a file of faults")
+	case hasSweep && hasFiles && *flags.isolate:
+		return errors.New("the files of a sweep need all scenarios in one process, not -lab.apart")
+	case hasSweep && isForPerson && *flags.traceDir != *flags.pageDir:
+		return errors.New("a sweep writes no traces: for -lab.trace, choose one of its values")
 	}
 	return nil
 }

@@ -2,8 +2,11 @@ package labtest
 
 import (
 	"math"
+	"os"
+	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
@@ -34,6 +37,21 @@ func TestOutputSaysWhomEachFaultHasStruck(t *testing.T) {
 	require.Equal(t, "struck 2 times: crash=leader@2s/4s (n/1 ×1, n/2 ×1)\n"+
 		"struck once: crash=pair@3s..4s (n/0, n/3)",
 		contract.Join("\n", contract.DescribeFaults(res.Counters)...).String())
+}
+
+func TestCrashThatOnlyKeepsAMachineDownHasStruck(t *testing.T) {
+	res := runRotation(t, "crash=n/1@1s..3s,crash=n/1@2s..8s", nil).run(false)
+	require.Empty(t, contract.DescribeMisses(res.Counters))
+}
+
+func TestScenarioCannotEndAnAddedMode(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "faults")
+	require.NoError(t, os.WriteFile(file, []byte(`{"at":"1s","kind":"unreliable"}`), 0o600))
+	runRotation(t, file, func(w *sim.World) {
+		w.Unreliable(true)
+		w.Unreliable(false)
+		assert.False(t, w.Net().IsReliable())
+	}).runOnce("", nil)
 }
 
 func TestStoryDatesTheEndOfTheAddedFaults(t *testing.T) {

@@ -96,6 +96,9 @@ func (t Targets) mistakeIn(aim fault.Aim) string {
 	if t.hasMachine(aim.Whom) {
 		return ""
 	}
+	if aim.Whom == "clients" {
+		return "it has no role clients. Write client for one of them, or client* for all"
+	}
 	if fault.IsClient(aim.Whom) && !aim.Fault.AffectsMessages() {
 		return "a client takes only faults of the network, such as isolate"
 	}

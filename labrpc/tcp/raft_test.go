@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"strconv"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -53,6 +54,19 @@ func TestRaftHearsOnlyItsPeersUnderTheirOwnNames(t *testing.T) {
 	assert.Zero(t, term)
 }
 
+// watchForStall returns a flag that is set once the process has not run for the given time.
+func watchForStall(t *testing.T, long time.Duration) *atomic.Bool {
+	stalled := new(atomic.Bool)
+	go func() {
+		for t.Context().Err() == nil {
+			before := time.Now()
+			time.Sleep(time.Millisecond)
+			stalled.CompareAndSwap(false, time.Since(before) > long)
+		}
+	}()
+	return stalled
+}
+
 // Heartbeats overtake the chunks, which Raft must not take for lost.
 func TestRaftSendsASnapshotOverASlowLinkOnce(t *testing.T) {
 	certs := authority(t)
@@ -72,12 +86,16 @@ func TestRaftSendsASnapshotOverASlowLinkOnce(t *testing.T) {
 	snapshot := make([]byte, 2<<20)
 	rand.NewChaCha8([32]byte{}).Read(snapshot)
 	leader.Snapshot((<-applied).CommandIndex, snapshot)
+	stalled := watchForStall(t, consensus.DefaultHeartbeat/2)
 	require.NoError(t, leader.Change(t.Context(),
 		raft.Members{Voters: []int{0}, Learners: []int{1}}))
 
 	msg := <-received
 	require.True(t, msg.SnapshotValid)
 	assert.True(t, string(snapshot) == string(msg.Snapshot))
+	if stalled.Load() {
+		t.Skip("this process has had to wait for a core, so a timeout was right to resend chunks")
+	}
 	assert.Less(t, r.carried.Load(), int64(len(snapshot))*3/2)
 }
 

@@ -1,6 +1,8 @@
 package contract
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -65,6 +67,18 @@ func (f *Figures) Add(other Figures) {
 	f.Silence = max(f.Silence, other.Silence)
 	f.Own = addCounts(f.Own, other.Own)
 	f.Sweep = append(f.Sweep, other.Sweep...)
+}
+
+// Add adds the numbers of another run of the same seed, with another value of a sweep.
+func (r *Result) Add(other *Result) {
+	r.Counters = addCounts(r.Counters, other.Counters)
+	r.Faults = addCounts(r.Faults, other.Faults)
+	r.Struck = addCounts(r.Struck, other.Struck)
+	r.Figures.Add(other.Figures)
+	r.Digest = fmt.Sprintf("%.16x", sha256.Sum256([]byte(r.Digest+other.Digest)))
+	r.VirtualNS += other.VirtualNS
+	r.WallNS += other.WallNS
+	r.Events += other.Events
 }
 
 // addCounts adds counts to totals, which may be nil, and returns the result.

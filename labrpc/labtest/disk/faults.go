@@ -46,6 +46,7 @@ type Drag struct {
 	Latency labrpc.Dist // see [Disk.SetLatency]
 	Rate    int         // see [Disk.SetRate]
 	Hangs   bool        // see [Disk.Hang]
+	Cause   any         // tells this drag from the others, when they are set anew
 	Hit     func()      // called for each write that waits because of this drag
 }
 

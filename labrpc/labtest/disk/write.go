@@ -87,19 +87,19 @@ func (v *Volume) waitWhileHung() {
 	d.mu.Lock()
 	d.hungWrites++
 	jitter := time.Duration(d.randFor("hang", d.hungWrites).IntN(int(maxJitter)))
-	events, drags := d.events, d.drags
+	events := d.events
 	d.mu.Unlock()
 
 	events.reportFault(faultHangDisk)
-	for _, drag := range drags {
-		if drag.Hangs {
-			drag.Hit()
-		}
-	}
-	for {
-		time.Sleep(baseInterval + jitter)
-		if !v.isHung() {
-			return
+	for counted := map[any]bool{}; v.isHung(); time.Sleep(baseInterval + jitter) {
+		d.mu.Lock()
+		drags := d.drags
+		d.mu.Unlock()
+		for _, drag := range drags {
+			if drag.Hangs && !counted[drag.Cause] {
+				counted[drag.Cause] = true
+				drag.Hit()
+			}
 		}
 	}
 }

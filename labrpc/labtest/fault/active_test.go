@@ -77,6 +77,7 @@ func (s *fakeStage) SetPace(node string, pace float64) { s.paces[node] = pace }
 func (s *fakeStage) Disk(node string) *disk.Disk       { return s.disks[node] }
 func (s *fakeStage) SetLayers(layers []*labrpc.Layer)  { s.layers = layers }
 func (s *fakeStage) Hit(f *Fault, _ string)            { s.Count(HitCounter(f.Kind)) }
+func (s *fakeStage) Prolong(*Fault)                    {}
 func (s *fakeStage) SetCourse(unreliable, longReordering bool) {
 	s.unreliable, s.longReordering = unreliable, longReordering
 }

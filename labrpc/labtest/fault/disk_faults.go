@@ -66,7 +66,8 @@ var diskKinds = map[string]*kind{
 func (a *Active) updateDrags(_ *Fault, node string) {
 	var drags []disk.Drag
 	for _, f := range append(a.faultsOn(node, KindSlowDisk), a.faultsOn(node, KindHangDisk)...) {
-		drag := disk.Drag{Hangs: f.Kind == KindHangDisk, Hit: func() { a.stage.Hit(f, node) }}
+		drag := disk.Drag{Hangs: f.Kind == KindHangDisk, Cause: f,
+			Hit: func() { a.stage.Hit(f, node) }}
 		if f.Kind == KindSlowDisk {
 			drag.Latency, drag.Rate = f.Latency, f.Rate
 		}

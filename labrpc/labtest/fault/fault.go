@@ -110,7 +110,8 @@ func (f *Fault) AffectsWrites() bool { return diskKinds[f.Kind] != nil }
 // ActsByHits reports whether f leaves a run as it is until its first hit: see [Stage.Hit].
 func (f *Fault) ActsByHits() bool {
 	spec := kinds[f.Kind]
-	return spec != nil && (spec.affectsLink != nil || f.AffectsWrites())
+	holds := f.Kind == KindHold || (f.Link != nil && f.Link.Hold) // also messages that wait already
+	return spec != nil && !holds && (spec.affectsLink != nil || f.AffectsWrites())
 }
 
 // SelectsMethod reports whether f applies to an RPC, which is given as "Service.Method".

@@ -76,6 +76,9 @@ func (a *Active) KeepsDown(node string) bool {
 			state.crashedByFault = true
 		}
 	})
+	if keptDown {
+		a.prolongCrash(node)
+	}
 	return keptDown
 }
 
@@ -105,13 +108,22 @@ func (a *Active) crash(f *Fault, node string) {
 func (a *Active) restartUnlessKeptDown(node string) {
 	hasCrash := a.hasFault(node, KindCrash)
 	hasCrashAtWrite := a.hasFault(node, KindCrashAtWrite)
-	var released bool
+	var isDown, keptDown bool
 	a.updateNode(node, func(state *nodeState) {
-		keptDown := hasCrash || (hasCrashAtWrite && state.crashedAtWrite)
-		released = state.crashedByFault && !keptDown
+		isDown = state.crashedByFault
+		keptDown = hasCrash || (hasCrashAtWrite && state.crashedAtWrite)
 	})
-	if released {
+	if isDown && keptDown {
+		a.prolongCrash(node)
+	} else if isDown {
 		a.restart(node)
+	}
+}
+
+// prolongCrash credits the crashes because of which a machine does not start.
+func (a *Active) prolongCrash(node string) {
+	for _, f := range a.faultsOn(node, KindCrash) {
+		a.stage.Prolong(f)
 	}
 }
 

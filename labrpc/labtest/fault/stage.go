@@ -46,6 +46,8 @@ type Stage interface {
 	Ended(Fault)
 	// Hit records that a fault has affected a machine or a write of it, or a message if node is "".
 	Hit(f *Fault, node string)
+	// Prolong records that a fault keeps a machine down, which something else has crashed.
+	Prolong(f *Fault)
 	// Count increments a counter of the run.
 	Count(counter string)
 	// Complain reports an error in a fault, such as the name of an unknown machine.

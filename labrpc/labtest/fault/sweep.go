@@ -19,7 +19,7 @@ const (
 )
 
 const (
-	number = `[\d.]*\d(?:%|[a-zµ]+(?:\d+[a-z]+)*)?`
+	number = `\d*\.?\d+(?:%|[a-zµ]+(?:\d+[a-z]+)*)?`
 	// Only a list may follow @, since a range of times says how long a fault lasts.
 	valuesPattern = `[=:/+](` + number + `\.\.` + number + `)|(?:[=:/+@]|\.\.)(` + number + `(?:,` +
 		number + `)+)`
@@ -92,7 +92,8 @@ func (a Added) Points() (points []Point, err error) {
 	for _, value := range values {
 		point := a
 		name, rest, _ := strings.Cut(before+value+after, "=")
-		if err := point.set(name, rest); err != nil && !isZero(value) {
+		mayBeLeftOut := isZero(value) && name != "for" // Without that, the faults would last longer.
+		if err := point.set(name, rest); err != nil && !mayBeLeftOut {
 			return nil, err
 		}
 		point.Control = point.Control || point.IsZero()

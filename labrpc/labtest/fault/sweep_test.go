@@ -53,6 +53,8 @@ func TestMistakesInSweeps(t *testing.T) {
 		"drop=0%..5%,delay=1ms,2ms": "only one value",
 		"drop:1%,2%=any/1s,2s":      "only one value",
 		"crash=kv/0,1":              "one machine, or all that end in *",
+		"drop=50%,for=0s..5s":       "for takes a time",
+		"drop=0,10..50%":            "drop takes a share",
 		"dorp=0%..5%":               "did you mean drop?",
 		"drop=" + strings.Repeat("1,", 60) + "2%": "at most 50 values",
 	} {

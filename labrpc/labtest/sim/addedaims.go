@@ -82,6 +82,9 @@ func (w *World) startListedFaults() {
 		w.FailCheck(checkValidSchedule, "%v", added.fileErr)
 	}
 	for i, f := range added.listed {
+		if f.Method != "" {
+			w.watchRequests()
+		}
 		s := w.addSetting(f.String())
 		w.scheduleAt(f.At, fmt.Sprintf("added file %06d", i), func() { w.beginListedFault(s, f) })
 	}

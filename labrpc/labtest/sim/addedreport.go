@@ -41,6 +41,23 @@ func (w *World) noteObstacle(s *setting, obstacle string) {
 	s.obstacle = obstacle
 }
 
+// creditStrike counts a hit of f, if the user has added it. The caller must hold w.mu.
+func (w *World) creditStrike(f *fault.Fault) {
+	if !f.Added || w.added == nil {
+		return
+	}
+	w.added.begun.Store(true)
+	if s := w.added.strikes[f]; s != nil { // A replay has none.
+		s.hits++
+	}
+}
+
+func (s stage) Prolong(f *fault.Fault) {
+	s.w.mu.Lock()
+	defer s.w.mu.Unlock()
+	s.w.creditStrike(f)
+}
+
 // victimsOf returns the machines that a drawn or listed fault is about: for a partition its
 // smallest side, and for a fault in one direction the senders.
 func victimsOf(f fault.Fault) []string {

@@ -89,12 +89,7 @@ func (w *World) countIfEffective(h hit) (isEffective bool) {
 	}
 	if isEffective {
 		w.counters.values[fault.HitCounter(h.fault.Kind)]++
-	}
-	if isEffective && h.fault.Added && w.added != nil {
-		w.added.begun.Store(true)
-		if s := w.added.strikes[h.fault]; s != nil { // A replay has none.
-			s.hits++
-		}
+		w.creditStrike(h.fault)
 	}
 	return isEffective
 }

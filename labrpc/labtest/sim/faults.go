@@ -147,8 +147,7 @@ func (w *World) healEndsAddedFaults() bool {
 // Unreliable turns the MIT course's unreliable mode, which drops and delays messages, on or off.
 // Unlike an injected fault of [fault.KindUnreliable], this setting survives [World.Heal].
 func (w *World) Unreliable(enabled bool) {
-	isAdded := func(f fault.Fault) bool { return f.Added && f.Kind == fault.KindUnreliable }
-	w.net.Reliable(!enabled && !slices.ContainsFunc(w.faults.active.List(), isAdded))
+	w.net.Reliable(!enabled)
 	w.NoteFault(enabled, fault.Fault{Kind: fault.KindUnreliable})
 }
 

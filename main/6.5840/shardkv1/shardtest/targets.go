@@ -91,7 +91,7 @@ func (c *Controller) runOnMachine() {
 		}
 		return []string{c.Name}
 	})
-	w.AddMachine(c.Name, func(p *sim.Process) (stop func()) {
+	machine := w.AddMachine(c.Name, func(p *sim.Process) (stop func()) {
 		ctrler := c.st.im.ctrler(connectBy(p.Dial))
 		c.current.Store(&ctrler)
 		c.calls.Store(0)
@@ -100,5 +100,10 @@ func (c *Controller) runOnMachine() {
 				func(*sim.Actor) { c.call(Ctrler.InitController) })
 		}
 		return nil
-	}).Start()
+	})
+	// After a crash, somebody must complete the change, perhaps beside another controller.
+	if slices.ContainsFunc(slices.Concat(aboutRecovery, aboutRivals), w.Lacks) {
+		machine.Spare()
+	}
+	machine.Start()
 }

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/curve"
+	"6.824/labrpc/labtest/fault"
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/explain/report"
@@ -42,6 +44,13 @@ func mergeRuns(paths []string, staleErr error, asJSON bool, out screen.Screen) e
 		}
 	} else {
 		printVerdictWithNote(out, verdict, describeProvenance(shards))
+	}
+	if series := seriesBySuite(merged.Tallies); series != nil && !asJSON && !verdict.Failed() {
+		var faults fault.Added
+		if err := faults.Set(merged.Tallies[0].Job.Binary.ExtraFaults); err == nil {
+			table := curve.Sweep{Variable: faults.Variable(), Series: series, Words: out.Words}
+			fmt.Fprint(out, table.Table(screen.Columns))
+		}
 	}
 
 	switch {

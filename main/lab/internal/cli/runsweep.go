@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
@@ -30,7 +31,9 @@ func (o *runOptions) validateSweep() error {
 	}
 	output, _ := os.Stat(o.csvFile)
 	for _, input := range []string{faults.File, o.resultFile} {
-		if other, _ := os.Stat(input); os.SameFile(output, other) {
+		other, _ := os.Stat(input)
+		hasSameName := input != "" && filepath.Clean(input) == filepath.Clean(o.csvFile)
+		if hasSameName || os.SameFile(output, other) {
 			return fmt.Errorf("run: -csv would overwrite %s", input)
 		}
 	}
