@@ -228,8 +228,8 @@ func withheld(n *network) {
 		case lead < 0:
 			f.follow(0)
 			secret = f.chain.Tip()
-		case lead <= 1 && secret.Work.Cmp(public.Work) >= 0 && public.Hash != secret.Hash &&
-			headers.Fork(f.known(public, 0), secret) != secret:
+		case lead <= 1 && secret.Work.Cmp(public.Work) >= 0 &&
+			headers.Fork(f.known(public, 0), secret).Hash != public.Hash: // there is a rival block
 			l.serve(f.upTo(secret, 0)...)
 			l.announce(f.chain.Block(secret.Hash))
 			shown++
@@ -239,7 +239,8 @@ func withheld(n *network) {
 	n.Agree()
 	n.Add(countShown, shown)
 	n.AtLeast(countShown, 2)
-	n.AtLeastOverall(countReorgs, 5)
+	n.AtLeast(countReorgs, int64(n.N))
+	n.AtLeastInTen(countReorgs, 40*n.N)
 }
 
 // known returns the forge's own entry of a header on a node's chain.
