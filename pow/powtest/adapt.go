@@ -69,6 +69,9 @@ func (p Peer) config() pow.Config {
 			cfg.Ahead = n.setup.Ahead(i)
 		}
 	}
+	if cfg.Ahead != 0 {
+		n.Count(countWrongDates)
+	}
 	if p.outside != nil {
 		cfg.Params = p.outside
 		cfg.Sigs = nil

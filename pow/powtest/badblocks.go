@@ -266,6 +266,7 @@ func badBelow(n *network) {
 	l.serve(line...)
 	l.announce(line[len(line)-1])
 	n.expectBans("liar", n.N)
+	n.AtLeast(requestBlocks.counter(), int64(n.N)) // the ban is for a body, not for a header
 	for i := range n.N {
 		if now, _ := n.Tip(i); now.Hash != tip {
 			n.FailCheck(failedReorgRollsBack,

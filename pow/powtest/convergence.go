@@ -278,12 +278,29 @@ func lossy(n *network) {
 		Delay: labrpc.Bimodal(labrpc.Uniform(time.Millisecond, 50*time.Millisecond),
 			labrpc.Exponential(time.Second), 0.1),
 	})
+	n.countLateRequests(100 * time.Millisecond)
 	n.Start()
 	n.Grow(0, 60)
 	n.Agree()
 	n.CommonPrefix(15)
 	n.AtLeast(trace.KindDropped, 50)
 	n.AtLeast(trace.KindDuplicated, 50)
+	n.AtLeast(countReordered, 20)
+	n.AtLeast(countSlowRequests, 3)
+}
+
+// countLateRequests counts the requests that the network reorders from now on, and the others that
+// take at least the time slow.
+func (n *network) countLateRequests(slow time.Duration) {
+	n.OnMessage(func(e *labrpc.Event) {
+		switch {
+		case e.Kind != labrpc.Sent:
+		case e.Why == "reorder":
+			n.Count(countReordered)
+		case time.Until(e.Due) >= slow:
+			n.Count(countSlowRequests)
+		}
+	})
 }
 
 // ties makes messages take about half as long as a block, so forks are the rule. The nodes must

@@ -32,10 +32,12 @@ const (
 	countPayments                   = "payments"
 	countQualities                  = "qualities"
 	countRaces                      = "races"
+	countRacesWon                   = "races won"
 	countRefused                    = string(pow.Refused)
 	countRefusedBlocks              = "refused blocks"
 	countRefusedDisks               = "refused disks"
 	countRefusedForLackOfRoom       = "refused for lack of room"
+	countReordered                  = "reordered"
 	countReorgs                     = "reorgs"
 	countReplaysAccepted            = "replays accepted"
 	countReplaysRefused             = "replays refused"
@@ -46,10 +48,12 @@ const (
 	countSelfishBlocks              = "selfish blocks"
 	countShown                      = "shown"
 	countSlowAnswers                = "slow answers"
+	countSlowRequests               = "slow requests"
 	countStalled                    = string(pow.Stalled)
 	countStoppedNodes               = "stopped nodes"
 	countTies                       = "ties"
 	countTrials                     = "trials"
 	countValidSignaturesSeen        = "valid signatures seen"
 	countVectors                    = "vectors"
+	countWrongDates                 = "wrong dates"
 )

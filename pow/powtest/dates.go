@@ -126,4 +126,6 @@ func wrongDates(n *network) {
 	n.Start()
 	n.Grow(1, 50)
 	n.Agree()
+	n.AtLeast(countWrongDates, 3)
+	n.AtLeast(fault.BegunCounter(fault.KindSkew), 2)
 }

@@ -52,6 +52,7 @@ func attacker(n *network) {
 					undone++
 				}
 			}
+			n.Add(countRacesWon, int64(undone))
 			p := strict(q, z)
 			fmt.Fprintf(&table, "%5.1f %3d %6d/%d %9.2f%% %9.2f%% ± %.2f %9.2f%% %9.2f%%\n", q, z,
 				undone, racesPerRow, 100*float64(undone)/racesPerRow, 100*p,
@@ -61,6 +62,7 @@ func attacker(n *network) {
 	if testing.Testing() && testing.Verbose() && !n.Failed() {
 		fmt.Print(table.String(), experimentFoot)
 	}
+	n.AtLeast(countRacesWon, racesPerRow/10)
 	n.Mining(true, 0)
 	n.Grow(0, 3)
 }

@@ -273,6 +273,7 @@ func farPeers(n *network) {
 	liar, peer := n.newPuppet("liar"), n.newPuppet("peer")
 	n.setDelay(n.names[1], n.names[0], oneWay)
 	n.setDelay(n.names[1], "liar", oneWay)
+	n.countLateRequests(oneWay)
 	n.nodes[0].Start()
 	f := n.newForge(0)
 	line := f.grow(f.chain.Tip(), blocks)
@@ -310,4 +311,5 @@ func farPeers(n *network) {
 	n.reaches(time.Second, blocks+1, 1)
 	n.nodes[0].Start()
 	n.AtLeast(countStalled, 2)
+	n.AtLeast(countSlowRequests, 5)
 }
