@@ -16,7 +16,8 @@ import (
 type joins struct {
 	mu    sync.Mutex
 	clock int           // counts beginnings and answers
-	of    map[int]*join // by gid; nil once any further request has named the group
+	of    map[int]*join // by gid; deleted once any further request has named the group
+	named map[int]bool  // the gids that any join or leave has named
 }
 
 // A join is the first request that names a group.
@@ -31,18 +32,14 @@ type join struct {
 func (js *joins) begin(client string, servers map[int][]string) (answered func(rsmtest.Answer)) {
 	js.mu.Lock()
 	defer js.mu.Unlock()
-	if js.of == nil {
-		js.of = map[int]*join{}
-	}
 	js.clock++
 	valid := true
 	for gid, names := range servers {
-		_, named := js.of[gid]
-		valid = valid && !named && gid > 0 && len(names) > 0
+		valid = valid && !js.named[gid] && gid > 0 && len(names) > 0
 	}
 	var begun []*join
 	for gid := range servers {
-		js.of[gid] = nil
+		js.name(gid)
 		if valid {
 			js.of[gid] = &join{gid: gid, began: js.clock, client: client}
 			begun = append(begun, js.of[gid])
@@ -62,12 +59,18 @@ func (js *joins) begin(client string, servers map[int][]string) (answered func(r
 func (js *joins) forget(gids []int) {
 	js.mu.Lock()
 	defer js.mu.Unlock()
-	if js.of == nil {
-		js.of = map[int]*join{}
-	}
 	for _, gid := range gids {
-		js.of[gid] = nil
+		js.name(gid)
 	}
+}
+
+// name notes that a request names a group, and forgets the group's join. js.mu is held.
+func (js *joins) name(gid int) {
+	if js.of == nil {
+		js.of, js.named = map[int]*join{}, map[int]bool{}
+	}
+	js.named[gid] = true
+	delete(js.of, gid)
 }
 
 // lost returns a join that a configuration lacks, and a later one that it has.
@@ -81,8 +84,7 @@ func (js *joins) lost(config Config) (lost, later join, found bool) {
 	}
 	for _, gid := range slices.Sorted(maps.Keys(js.of)) {
 		j := js.of[gid]
-		if _, has := config.Groups[gid]; !has && j != nil && j.answered > 0 &&
-			j.answered < later.began {
+		if _, has := config.Groups[gid]; !has && j.answered > 0 && j.answered < later.began {
 			return *j, later, true
 		}
 	}

@@ -178,6 +178,7 @@ type script struct {
 	stream string // names the stream of random numbers
 	gids   []int  // the client's groups that have joined and not left
 	from   int    // the lowest gid to draw
+	most   int    // with this many groups, the client joins no more; 0 means no limit
 }
 
 // newGID draws the gid of a group that has not joined.
@@ -193,11 +194,12 @@ func (s *script) newGID() int {
 // step makes one request, and reports whether it was a join or a leave.
 func (s *script) step() (regrouped bool) {
 	r := s.c.Rand(s.stream)
+	isFull := s.most > 0 && len(s.gids) >= s.most
 	switch k := r.IntN(8); {
 	case k < 2 && len(s.gids) > 0:
 		s.ck.Move(r.IntN(len(Config{}.Shards)), s.gids[r.IntN(len(s.gids))])
 		return false
-	case k < 5 && len(s.gids) > 0:
+	case k < 5 && len(s.gids) > 0, isFull:
 		r.Shuffle(len(s.gids), func(i, j int) { s.gids[i], s.gids[j] = s.gids[j], s.gids[i] })
 		n := 1 + r.IntN(min(3, len(s.gids)))
 		s.ck.Leave(slices.Clone(s.gids[:n]))

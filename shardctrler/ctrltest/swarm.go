@@ -31,7 +31,7 @@ func linearizable(c *Controller) {
 		Await: c.await, Election: time.Second,
 		NewUser: func() rsmtest.User {
 			number++
-			return c.newUser(number)
+			return c.newUser(number, 0)
 		}}
 	mix.Run()
 	c.Heal()
@@ -45,10 +45,11 @@ func linearizable(c *Controller) {
 }
 
 // newUser returns a client of a mix. A controller has no keys: a write is any change, and a read
-// asks for the latest configuration, or by number for one that is about as new.
-func (c *Controller) newUser(number int) rsmtest.User {
+// asks for the latest configuration, or by number for one that is about as new. For most, see
+// [script].
+func (c *Controller) newUser(number, most int) rsmtest.User {
 	name := clientName(number)
-	s := &script{c: c, ck: c.Clerk(number), stream: name, from: 1 + number<<20}
+	s := &script{c: c, ck: c.Clerk(number), stream: name, from: 1 + number<<20, most: most}
 	return rsmtest.User{Name: name,
 		Read: func(int) {
 			if r := c.Rand(name); r.IntN(2) == 0 {
@@ -73,11 +74,16 @@ func (c *Controller) await(clients *sim.Workload) {
 // lastClient is above the numbers of all clients of a scenario.
 const lastClient = 2000
 
+// loadGroups limits the groups of each client of the load. Each configuration lists all groups, so
+// without a limit the cost of a load would grow with the square of its length. Two clients still
+// have sometimes more groups than there are shards, and sometimes fewer.
+const loadGroups = 8
+
 // startLoad starts the load under added faults.
 func (c *Controller) startLoad() (finish func()) {
 	clients := sim.NewWorkload(c.World)
 	clients.Start(2, func(number int) sim.Client {
-		user := c.newUser(lastClient + 1 + number)
+		user := c.newUser(lastClient+1+number, loadGroups)
 		return sim.Client{Name: user.Name,
 			Pause: sim.RandomPause(c.Rand(user.Name), 400*time.Millisecond),
 			Request: func(*sim.Actor) {
@@ -94,7 +100,7 @@ func (c *Controller) startLoad() (finish func()) {
 // readBack makes a change, and reads the configurations. The clerk checks each against all that
 // other clients have seen or were promised.
 func (c *Controller) readBack() {
-	c.newUser(lastClient + 3).Write(0)
+	c.newUser(lastClient+3, 0).Write(0)
 	ck := c.Clerk(lastClient)
 	for num := range ck.Query(-1).Num {
 		c.numbered(ck, num)
