@@ -41,6 +41,7 @@ func (m *Machine) start() {
 		return
 	}
 	p := newProcess(m, m.process.incarnation+1)
+	m.process.dropCode()
 	m.process = p
 	m.mu.Unlock()
 

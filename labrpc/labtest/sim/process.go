@@ -24,7 +24,6 @@ import (
 type Process struct {
 	machine     *Machine
 	incarnation int
-	server      *labrpc.Server
 	done        chan struct{} // closed when the process dies
 
 	owner atomic.Pointer[stalls.Owner] // labels the process's goroutines; nil until it boots
@@ -35,6 +34,7 @@ type Process struct {
 	turn turn // at which the goroutines that call Gate wait
 
 	// Guarded by machine.mu.
+	server     *labrpc.Server      // has the RPC handlers
 	ends       []*labrpc.ClientEnd // the RPC endpoints that the process has dialed
 	stop       func()              // ends the goroutines; nil until the process has booted
 	timerCount int                 // the number of calls of AfterFunc
@@ -61,6 +61,10 @@ func (p *Process) boot() (stop func()) {
 	}
 	return p.machine.boot(p)
 }
+
+// dropCode drops a dead process's references to the code under test, so that its state can be
+// collected. The process itself stays reachable until the end of the run.
+func (p *Process) dropCode() { p.server, p.stop, p.alarms = labrpc.MakeServer(), nil, nil }
 
 // Name returns the machine's name, which is also its server's name on the network.
 func (p *Process) Name() string { return p.machine.name }
@@ -116,7 +120,10 @@ func (p *Process) Serve(receivers ...any) {
 			service = labrpc.MakeService(r)
 			p.Inspect(r)
 		}
-		p.server.AddService(service)
+		p.machine.mu.Lock()
+		server := p.server
+		p.machine.mu.Unlock()
+		server.AddService(service)
 	}
 }
 
