@@ -135,6 +135,9 @@ func (a *Active) restart(node string) {
 		*state = nodeState{restartedAt: now, writeFailed: isUp && state.writeFailed}
 	})
 	a.stage.Restart(node)
+	for _, f := range append(a.faultsOn(node, KindPause), a.faultsOn(node, KindSkew)...) {
+		a.stage.Prolong(f)
+	}
 	if a.hasFault(node, KindPause) {
 		a.stage.Pause(node)
 	}

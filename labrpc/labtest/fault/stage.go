@@ -46,7 +46,8 @@ type Stage interface {
 	Ended(Fault)
 	// Hit records that a fault has affected a machine or a write of it, or a message if node is "".
 	Hit(f *Fault, node string)
-	// Prolong records that a fault keeps a machine down, which something else has crashed.
+	// Prolong records a late effect of a fault on a machine that was down when it began: the fault
+	// keeps the machine down, or meets it at its restart.
 	Prolong(f *Fault)
 	// Count increments a counter of the run.
 	Count(counter string)
