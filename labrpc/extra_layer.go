@@ -15,8 +15,8 @@ type Layer struct {
 	Selects func(from, to, method string) bool
 	// Replaces is the one delay of a link to which the layer's Delay is not added, if it has one.
 	Replaces Dist
-	// Hit, if not nil, is called for each message that the layer has affected. The effect is "cut",
-	// "hold", "drop", "duplicate", "queue", "reorder" or "delay". Hit must not block.
+	// Hit, if not nil, is called for each message that the layer has affected. The effect is
+	// "cut", "hold", "drop", "duplicate", "queue", "reorder" or "delay". Hit must not block.
 	Hit func(effect string)
 }
 
@@ -94,7 +94,8 @@ func (c *Conditions) reordering() float64  { return c.Reorder }
 
 // isDuplicatedByLayer reports whether a layer adds a copy of m.
 func (m *message) isDuplicatedByLayer(p *policy, own *Conditions) bool {
-	l := m.takenBy(p, own, m.ask(askDuplicateRequest, askDuplicateReply), (*Conditions).duplication)
+	q := m.ask(askDuplicateRequest, askDuplicateReply)
+	l := m.takenBy(p, own, q, (*Conditions).duplication)
 	l.hit("duplicate")
 	return l != nil
 }

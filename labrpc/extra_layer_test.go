@@ -18,8 +18,8 @@ func (*layered) Append(int, *int) {}
 
 func everywhere(string, string, string) bool { return true }
 
-// tripsUnder sends calls from a to b, a second apart. It returns how long each request that arrived
-// has taken, by the number of its call, and how many events of each kind there were.
+// tripsUnder sends calls from a to b, a second apart. It returns how long each request that
+// arrived has taken, by the number of its call, and how many events of each kind there were.
 func tripsUnder(t *testing.T, own Conditions, layers ...*Layer) (
 	took map[uint64]time.Duration, events map[EventKind]int,
 ) {

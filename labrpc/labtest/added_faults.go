@@ -123,7 +123,8 @@ func (s *Suite) refusalOf(added fault.Added) string {
 		}
 	}
 	for _, f := range listed {
-		if reason := cmp.Or(s.kindExclusionReason(f), s.allTargets().unknownNameIn(f)); reason != "" {
+		reason := cmp.Or(s.kindExclusionReason(f), s.allTargets().unknownNameIn(f))
+		if reason != "" {
 			return refuse(strconv.Quote(f.String()), reason)
 		}
 	}

@@ -43,8 +43,8 @@ func requestFaultHelp() {
 	os.Exit(exitUsage)
 }
 
-// goTestShowsOutput reports whether the output of this process is seen even if it succeeds: go test
-// has the flag -v, or has not started the process. The flags may not all be parsed yet.
+// goTestShowsOutput reports whether the output of this process is seen even if it succeeds: go
+// test has the flag -v, or has not started the process. The flags may not all be parsed yet.
 func goTestShowsOutput() bool {
 	has := func(arg string) bool { return slices.Contains(os.Args[1:], arg) }
 	return has("-test.v=true") || has("-test.v=test2json") || !has("-test.paniconexit0")

@@ -234,8 +234,8 @@ func scheduleFromFlag(targets Targets) (fault.Schedule, error) {
 	}
 	for _, f := range schedule {
 		if mistake := targets.unknownNumberedNameIn(f); mistake != "" {
-			return nil, fmt.Errorf("-lab.faults %s: the lab does not take %q: %s", *flags.faults, f,
-				mistake)
+			return nil, fmt.Errorf("-lab.faults %s: the lab does not take %q: %s",
+				*flags.faults, f, mistake)
 		}
 	}
 	return schedule, nil

@@ -30,7 +30,8 @@ func (r *runner) runPoints(verifyDeterminism bool) *result {
 		if !res.OK {
 			return res
 		}
-		res.Figures = contract.Figures{Sweep: []contract.Sample{res.Figures.Sample(i, point.Value)}}
+		sample := res.Figures.Sample(i, point.Value)
+		res.Figures = contract.Figures{Sweep: []contract.Sample{sample}}
 		if sum == nil {
 			sum = res
 		} else {

@@ -17,7 +17,7 @@ type arrival struct {
 // from the first chain that has it into that of another node. It is timed only if the nodes report
 // their moves, since the suite looks at other nodes just once a second.
 func (n *network) declareFigures() {
-	if !n.HasFigures() {
+	if !n.HasAddedFaults() {
 		return
 	}
 	n.DeclareFigure("undone blocks", func() (int, bool) {

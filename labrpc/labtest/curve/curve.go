@@ -1,5 +1,5 @@
-// Package curve shows the figures of a sweep, in which each seed has run with several values of one
-// setting: as a table, as CSV, and as a page with curves. This package is not a stable API.
+// Package curve shows the figures of a sweep, in which each seed has run with several values of
+// one setting: as a table, as CSV, and as a page with curves. This package is not a stable API.
 package curve
 
 import (
@@ -87,8 +87,8 @@ func (s Sweep) columns() (columns []column) {
 	return columns
 }
 
-// spreadOf sums up a figure over the runs of s with one value. Of two middle runs, the lower is the
-// median.
+// spreadOf sums up a figure over the runs of s with one value. Of two middle runs, the lower is
+// the median.
 func (s Series) spreadOf(c column, value string) spread {
 	var all []float64
 	for _, sample := range s.Samples {

@@ -57,7 +57,8 @@ func (s Sweep) chart(c column) string {
 	if highest == 0 {
 		highest = 1
 	}
-	x := func(i int) float64 { return left + (right-left)*float64(i)/float64(max(len(values)-1, 1)) }
+	step := (right - left) / float64(max(len(values)-1, 1))
+	x := func(i int) float64 { return left + step*float64(i) }
 	y := func(figure float64) float64 { return bottom - (bottom-top)*figure/highest }
 
 	var svg strings.Builder

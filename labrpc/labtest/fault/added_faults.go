@@ -74,7 +74,7 @@ func AddedSettings(takes func(setting string) bool) string {
 	if takes(CrashLeaderSetting) {
 		add(CrashLeaderSetting, "crash the leader every 3s, and restart it 1.5s later")
 	}
-	add(fileSetting+"=FILE", "add the faults that this file lists: lines like these, or JSON objects")
+	add(fileSetting+"=FILE", "add the faults of this file: lines like these, or JSON objects")
 	add("for=10s", "end all added faults after this much virtual time, at the latest")
 	add("load=30s", "keep the usual clients going until this time, at least")
 	add("drop=0%..50%", "a sweep: run six values of one number, or a list such as 0%,10%,30%")

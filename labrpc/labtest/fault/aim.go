@@ -46,9 +46,9 @@ const (
 	EventElection = "election" // another server has become the leader of a group
 )
 
-// Against returns one strike of a, at the given victims. others are the remaining servers. If there
-// are none, a partition or a cut separates the victims from each other. ok is false if that leaves
-// nobody to be separated from.
+// Against returns one strike of a, at the given victims. others are the remaining servers. If
+// there are none, a partition or a cut separates the victims from each other. ok is false if that
+// leaves nobody to be separated from.
 func (a Aim) Against(victims, others []string) (f Fault, ok bool) {
 	f = a.Fault
 	f.At = 0

@@ -110,7 +110,8 @@ func (f *Fault) AffectsWrites() bool { return diskKinds[f.Kind] != nil }
 // ActsByHits reports whether f leaves a run as it is until its first hit: see [Stage.Hit].
 func (f *Fault) ActsByHits() bool {
 	spec := kinds[f.Kind]
-	holds := f.Kind == KindHold || (f.Link != nil && f.Link.Hold) // also messages that wait already
+	// A hold also keeps the messages that wait already, which are no hits.
+	holds := f.Kind == KindHold || (f.Link != nil && f.Link.Hold)
 	return spec != nil && !holds && (spec.affectsLink != nil || f.AffectsWrites())
 }
 

@@ -44,7 +44,8 @@ type Stage interface {
 	Began(Fault)
 	// Ended records the end of a fault.
 	Ended(Fault)
-	// Hit records that a fault has affected a machine or a write of it, or a message if node is "".
+	// Hit records that a fault has affected a machine or a write of it, or a message if node is
+	// "".
 	Hit(f *Fault, node string)
 	// Prolong records a late effect of a fault on a machine that was down when it began: the fault
 	// keeps the machine down, or meets it at its restart.

@@ -21,8 +21,8 @@ const (
 const (
 	number = `\d*\.?\d+(?:%|[a-zµ]+(?:\d+[a-z]+)*)?`
 	// Only a list may follow @, since a range of times says how long a fault lasts.
-	valuesPattern = `[=:/+](` + number + `\.\.` + number + `)|(?:[=:/+@]|\.\.)(` + number + `(?:,` +
-		number + `)+)`
+	rangePattern = `[=:/+](` + number + `\.\.` + number + `)`
+	listPattern  = `(?:[=:/+@]|\.\.)(` + number + `(?:,` + number + `)+)`
 )
 
 // A Point is one value of a sweep, with all settings for that value.
@@ -50,8 +50,9 @@ func splitSettings(text string) (settings []string) {
 
 // cutValues splits a setting around its range or list. values is "" if it has neither.
 func cutValues(setting string) (before, values, after string) {
-	at := regexp.MustCompile(valuesPattern).FindStringSubmatchIndex(setting)
-	if at == nil || strings.HasPrefix(setting, fileSetting+"=") || !strings.Contains(setting, "=") {
+	at := regexp.MustCompile(rangePattern + "|" + listPattern).FindStringSubmatchIndex(setting)
+	isFile := strings.HasPrefix(setting, fileSetting+"=") || !strings.Contains(setting, "=")
+	if at == nil || isFile {
 		return setting, "", ""
 	}
 	from, to := max(at[2], at[4]), max(at[3], at[5])
@@ -92,7 +93,7 @@ func (a Added) Points() (points []Point, err error) {
 	for _, value := range values {
 		point := a
 		name, rest, _ := strings.Cut(before+value+after, "=")
-		mayBeLeftOut := isZero(value) && name != "for" // Without that, the faults would last longer.
+		mayBeLeftOut := isZero(value) && name != "for" // which would make the faults last longer
 		if err := point.set(name, rest); err != nil && !mayBeLeftOut {
 			return nil, err
 		}

@@ -15,7 +15,7 @@ func TestPointsOfASweep(t *testing.T) {
 		"drop=0%..50%":           "drop=0% drop=10% drop=20% drop=30% drop=40% drop=50%",
 		"drop=1..2%":             "drop=1% drop=1.2% drop=1.4% drop=1.6% drop=1.8% drop=2%",
 		"drop=30, 0.5%,pauses":   "pauses,drop=30% pauses,drop=0.5%",
-		"delay=0..1s":            "drop=0% delay=200ms delay=400ms delay=600ms delay=800ms delay=1s",
+		"delay=0..5s":            "drop=0% delay=1s delay=2s delay=3s delay=4s delay=5s",
 		"crash=0s,1m30s,drop=1%": "drop=1% drop=1%,crash=1m30s",
 		"skew:0.5,2=any@1s..4s":  "skew:0.5=any@1s..4s skew:2=any@1s..4s",
 		"drop:0,5%=*.Vote":       "drop=0% drop:5%=*.Vote",

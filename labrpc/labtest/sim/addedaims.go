@@ -54,7 +54,8 @@ func (w *World) startAddedAim(target fault.Aim, actor string) {
 			// A replayed plan already contains the strikes. It still searches for victims, because
 			// that runs the servers' code, and so is part of the history.
 			if w.config.Plan == nil {
-				w.scheduleAt(w.Now()+strikeDelay, actor, func() { w.beginAddedFault(s, f, victims) })
+				w.scheduleAt(w.Now()+strikeDelay, actor,
+					func() { w.beginAddedFault(s, f, victims) })
 			}
 		},
 		followsSetup: true,

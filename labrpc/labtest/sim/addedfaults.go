@@ -64,7 +64,8 @@ type addedFaults struct {
 // allKinds stands for all kinds of faults in [World.SpareFrom].
 const allKinds = "*"
 
-// HasAddedFaults reports whether the user has added faults to the run.
+// HasAddedFaults reports whether the user has added faults to the run. Only such a run ends with
+// figures.
 func (w *World) HasAddedFaults() bool { return w.added != nil }
 
 // HoldAddedFaults keeps added faults from beginning until [World.OnRecovery] is called. It is for

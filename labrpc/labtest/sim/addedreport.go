@@ -11,7 +11,8 @@ import (
 // This file judges each of the user's faults by its own effect. The results are counters, which
 // contract.DescribeFaults puts into words.
 
-// A setting is one fault as the user has written it, such as "crash=leader/2s". World.mu guards it.
+// A setting is one fault as the user has written it, such as "crash=leader/2s". World.mu guards
+// it.
 type setting struct {
 	name     string
 	obstacle string // why it has not struck: a prefix of a counter, such as [checks.MissedEvent]

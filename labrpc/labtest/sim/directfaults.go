@@ -47,10 +47,11 @@ func (d *directFaults) Partitioned(groups [][]string) {
 	}
 }
 
-// ModesSet notes the modes that no injected fault accounts for. If the scenario has turned off a mode
-// that the user has added, ModesSet turns it on again.
+// ModesSet notes the modes that no injected fault accounts for. If the scenario has turned off a
+// mode that the user has added, ModesSet turns it on again.
 func (d *directFaults) ModesSet(unreliable, longReordering bool) {
-	added := slices.DeleteFunc(d.w.faults.active.List(), func(f fault.Fault) bool { return !f.Added })
+	added := slices.DeleteFunc(d.w.faults.active.List(),
+		func(f fault.Fault) bool { return !f.Added })
 	if !unreliable && hasFault(added, fault.KindUnreliable, "") {
 		defer d.w.net.Reliable(false)
 	}

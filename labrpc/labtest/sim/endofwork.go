@@ -24,8 +24,8 @@ func (w *World) EndOfWork() (faultsEnd bool) {
 	return true
 }
 
-// isDrawn reports whether the seed, not the user, chooses the times of all faults. A saved case has
-// Load in place of the listed faults.
+// isDrawn reports whether the seed, not the user, chooses the times of all faults. A saved case
+// has Load in place of the listed faults.
 func (a *addedFaults) isDrawn() bool {
 	return a.Aimed == "" && a.listed == nil && a.Load == 0 && !a.IsControl()
 }

@@ -33,14 +33,11 @@ type ownFigure struct {
 	count func() (n int, known bool)
 }
 
-// HasFigures reports whether the run ends with figures. If not, a suite need not collect any.
-func (w *World) HasFigures() bool { return w.HasAddedFaults() }
-
 // TimeOperation adds an operation that began at the given time to the figures of a run with added
 // faults. Call answered when it has ended. label says what is counted, such as "jobs done", and
 // must be the same throughout a suite. The operations of a [History] are included without it.
 func (w *World) TimeOperation(label string, began time.Duration) (answered func()) {
-	if !w.HasFigures() || w.rec.isClosed() {
+	if !w.HasAddedFaults() || w.rec.isClosed() {
 		return func() {}
 	}
 	op := &wait{from: began}
@@ -70,7 +67,7 @@ func (w *World) DeclareFigure(name string, count func() (n int, known bool)) {
 // collectFigures returns the figures of a run that has ended.
 func (w *World) collectFigures() contract.Figures {
 	var all contract.Figures
-	if !w.HasFigures() {
+	if !w.HasAddedFaults() {
 		return all
 	}
 	all.Own = w.countOwnFigures()

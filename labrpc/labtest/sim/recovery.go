@@ -201,8 +201,8 @@ func (w *World) runRecovery(scriptIsComplete bool) {
 	}
 }
 
-// annotateFinalCheck says in the story that the second phase begins. If the added faults have ended
-// earlier, it says when, and how soon a client got an answer.
+// annotateFinalCheck says in the story that the second phase begins. If the added faults have
+// ended earlier, it says when, and how soon a client got an answer.
 func (w *World) annotateFinalCheck() {
 	ended := time.Duration(w.added.lastEnd.Load())
 	if ended == 0 || ended == w.Now() {

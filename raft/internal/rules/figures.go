@@ -12,7 +12,7 @@ import (
 // It counts the terms in which a server has asked for votes and then sent a leader's request. The
 // figure is unknown if it finds none, as when the RPCs have unusual names.
 func CountElections(w *sim.World, servers []string) {
-	if !w.HasFigures() {
+	if !w.HasAddedFaults() {
 		return
 	}
 	terms := map[int]bool{}

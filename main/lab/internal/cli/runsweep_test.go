@@ -27,10 +27,11 @@ func TestRunRefusesTheFlagsOfASweepWithoutOne(t *testing.T) {
 func TestSweepOfALearnersCodeStandsBesideOurs(t *testing.T) {
 	tier.Long(t, buildsCode)
 	dir, repo := t.TempDir(), repository(t, "interleavings", "")
-	args := []string{"run", "raft/TestBasicAgree2B", "-seeds=2", "-inject=drop=0%,20%", "-page", dir,
-		"-csv", filepath.Join(dir, "a.csv")}
+	args := []string{"run", "raft/TestBasicAgree2B", "-seeds=2", "-inject=drop=0%,20%",
+		"-page", dir, "-csv", filepath.Join(dir, "a.csv")}
 	out, _ := onCode(t, command.Success, repo, args...)
-	require.Regexp(t, `the median of 2 runs.*\n.*\n +0% +\d+.*\n +20% +\d+.*\npage: .*sweep.html`, out)
+	require.Regexp(t,
+		`the median of 2 runs.*\n.*\n +0% +\d+.*\n +20% +\d+.*\npage: .*sweep.html`, out)
 
 	out, _ = onCode(t, command.Success, repo, append(args, "-compare")...)
 	require.Regexp(t, `20% +yours +\d+.*\n +20% +ours +\d+`, out)
@@ -42,7 +43,8 @@ func TestSweepOfALearnersCodeStandsBesideOurs(t *testing.T) {
 // The small solution stands in for a learner's.
 func TestFaultsReachTheGroupsAndControllersOfTheNewerShardedLab(t *testing.T) {
 	tier.Long(t, buildsCode)
-	const test = "run -seed 1 ./main/6.5840/shardkv1/shardtest/tinyshard/TestManyJoinLeaveReliable5A"
+	const test = "run -seed 1 ./main/6.5840/shardkv1/shardtest/tinyshard/" +
+		"TestManyJoinLeaveReliable5A"
 	for faults, want := range map[string]string{
 		"crash=controller@move": `struck once: \S+ \(client/ctrler0\)`,
 		"crash=group@install":   `struck once: \S+ \(g2/0, g2/1, g2/2\)`,

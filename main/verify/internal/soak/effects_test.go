@@ -17,8 +17,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// A subject is a lab's binary, with a scenario that has no faults of its own, and one whose network
-// loses messages from the start.
+// A subject is a lab's binary, with a scenario that has no faults of its own, and one whose
+// network loses messages from the start.
 type subject struct {
 	dir, calm, lossy string
 	unit             time.Duration // both scenarios last several times as long
@@ -127,7 +127,8 @@ func (s subject) faultWithoutEffectChangesNothing(t *testing.T, seed int64, r *r
 	require.True(t, slices.Equal(s.run(t, test, seed, "drop=0%").messages(all), run.messages(all)))
 }
 
-// faultSavesNoMessage relies on the network, which decides a request's fate by its link and number.
+// faultSavesNoMessage relies on the network, which decides a request's fate by its link and
+// number.
 func (s subject) faultSavesNoMessage(t *testing.T, seed int64, r *rand.Rand) {
 	if s.lossy == "" {
 		return
