@@ -83,6 +83,8 @@ const chat = (() => {
   let most = screenful;
   /** @param {string} lane */
   const nameOf = lane => source?.name?.(lane) ?? lane;
+  /** @param {string} lane Lanes with the same name are one speaker: the first of them. */
+  const speakerOf = lane => source?.run.lanes.find(l => nameOf(l) === nameOf(lane)) ?? lane;
 
   const [whose, other] = [make('select', 'whose'), make('select', 'other')];
   const castText = make('div', '');
@@ -108,7 +110,7 @@ const chat = (() => {
   pick.addEventListener('change', picked);
 
   /**
-   * Offers the lanes in a menu, and returns the chosen one or -1.
+   * Offers the lanes in a menu, and returns the chosen one or ''.
    * @param {HTMLSelectElement} menu
    * @param {string[]} lanes
    */
@@ -120,7 +122,7 @@ const chat = (() => {
       menu.replaceChildren(anybody, ...lanes.map(lane => new Option(nameOf(lane), lane)));
       menu.value = lanes.includes(chosen) ? chosen : '';
     }
-    return lanes.indexOf(menu.value);
+    return menu.value;
   }
 
   /** @type {Map<string, HTMLDetailsElement>} the rows of the last drawing, and of this one */
@@ -151,7 +153,7 @@ const chat = (() => {
   function inside({ run, tree, choose }, m) {
     const [method, content, seq] = [run.method(m.i), run.content(m.i), run.seq[m.i]];
     const only = button('chat.only', () => {
-      [whose.value, other.value] = [run.lanes[m.from], run.lanes[m.to]];
+      [whose.value, other.value] = [m.from, m.to].map(k => speakerOf(run.lanes[k]));
       picked();
     });
     const go = button('chat.go', () => {
@@ -184,7 +186,7 @@ const chat = (() => {
     const e = row(`${run.seq[m.i]} ${run.at[m.i]} ${who} ${words}`, 'who', 'words', 'fate');
     // Without faces, only the side tells two speakers apart. With them, it marks the requests.
     const right = from.face ? !run.isReply(m.i) : m.from > m.to;
-    const own = whose.value ? run.lanes[m.from] === whose.value : right;
+    const own = whose.value ? speakerOf(run.lanes[m.from]) === whose.value : right;
     e.className = ['bubble', own ? 'own' : '', fate.name, extra ?? ''].join(' ');
     e.classList.toggle('here', index.about(now) === m);
     const [summary, body] = e.children;
@@ -222,7 +224,9 @@ const chat = (() => {
     if (!source) return;
     const { run } = source;
     const index = indexOf(run);
-    const [a, b] = [offer(whose, run.lanes), offer(other, run.lanes)];
+    const names = run.lanes.map(nameOf);
+    const speakers = names.map(name => run.lanes[names.indexOf(name)]);
+    const chosen = [whose, other].map(menu => offer(menu, [...new Set(speakers)]));
     [before, rows] = [rows, new Map()];
     const shown = [];
     /** @type {ChatMessage[]} */
@@ -230,7 +234,7 @@ const chat = (() => {
     let k = index.sentBy(now) - 1;
     for (; k >= 0 && shown.length < most; k--) {
       const m = index.all[k];
-      if ([a, b].some(lane => lane >= 0 && lane !== m.from && lane !== m.to)) continue;
+      if (chosen.some(s => s && s !== speakers[m.from] && s !== speakers[m.to])) continue;
       if (index.phrase(m).key.endsWith('beat') || source.routine?.(run.method(m.i))) {
         beats.push(m);
         continue;

@@ -1,4 +1,4 @@
-// Elements from descriptions. Text stays text.
+// Elements from descriptions, in which text stays text, and the browser's storage.
 
 /** @typedef {Record<string, any>} Attributes those that begin with "on" are listeners */
 /** @typedef {Node | string | null | undefined} Child */
@@ -30,3 +30,23 @@ function furnish(e, attributes, children) {
 function element(name, attributes = {}, ...children) {
   return furnish(document.createElement(name), attributes, children);
 }
+
+/** Things that the browser remembers, if it is allowed to. */
+const remembered = {
+  /** @param {string} key */
+  get(key) {
+    try {
+      return localStorage.getItem('lab.' + key);
+    } catch {
+      return null;
+    }
+  },
+  /** @type {(key: string, value: string) => void} */
+  set(key, value) {
+    try {
+      localStorage.setItem('lab.' + key, value);
+    } catch {
+      // It is forgotten with the page.
+    }
+  },
+};

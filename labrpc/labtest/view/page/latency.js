@@ -102,6 +102,7 @@ const latency = (() => {
     // If a Raft has clients too, their name for the dots also covers the leader's commits.
     const plotted = series.at(-1)?.name;
     if (plotted) add('op', '■ ', plotted);
+    else add('', '', 'none');
     const hasWrongAnswer = plotted === 'operation' && ops.some(op => op.bad);
     if (ops.some(failed)) add('bad-text', '× ', hasWrongAnswer ? 'wrong' : plotted + '.open');
     if (leaders.length) add('led', '▼ ', 'leader');

@@ -3,7 +3,7 @@
 //   sees()    whether it applies to this run
 //   segments(lane)  the node's state after each of its reports: {i, color, label}
 //   bars()    what takes time, such as an operation: {lane, from, to, label, bad, faint, point,
-//             tip, order, hollow}; to is -1 if it never ended
+//             tip, order, hollow, repeat}; to is -1 if it never ended
 //   latencies()  the operations that the plot shows: {from, to, label, bad}
 //   plotted   what those are: NAME of the texts view.plot.NAME and view.plot.NAME.open
 //   leaders() the events at which a node becomes leader: {i, label}

@@ -16,7 +16,7 @@ function choose(i, scroll = true) {
   if (i < run.first || i >= run.n) return;
   view.sel = i;
   if (view.reach) view.mask = run.reach(i, view.reach === 'past');
-  if (self === top) history.replaceState(null, '', '#' + run.seq[i]); // a frame has no address
+  if (self === top) history.replaceState(null, '', run.address(i)); // a frame has no address
   at('selected').replaceChildren(element('time', {}, seconds(run.at[i])), ' ', what(i));
   eventPanel(i);
   statePanel(i);
@@ -69,8 +69,13 @@ function setTheme() {
   const root = document.documentElement,
     system = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
   root.dataset.theme = (root.dataset.theme || system) === 'dark' ? 'light' : 'dark';
+  if (self === top) remembered.set('theme', root.dataset.theme);
   ink.read();
   diagram.draw();
+}
+if (self === top && remembered.get('theme')) {
+  document.documentElement.dataset.theme = remembered.get('theme');
+  ink.read();
 }
 
 function toggleAxis() {
@@ -154,7 +159,11 @@ document.addEventListener('keydown', e => {
   if (e.target.matches('select') && /^(Arrow|Home|End)/.test(e.key)) return;
   if (e.target.matches('.chat select')) return; // letters pick a name
   const alongLane = { ArrowRight: () => sameLane(1), ArrowLeft: () => sameLane(-1) };
-  const f = (e.shiftKey && alongLane[e.key]) || keys[e.key];
+  // Up and down go through the story, unless the focus is on a part that they can scroll.
+  const part = e.target.closest('#scroll, #state, #event, #list, .scroller, .menu > div, .what');
+  const scrolls = part?.scrollHeight > part?.clientHeight;
+  const alongStory = { ArrowDown: keys.n, ArrowUp: keys.N };
+  const f = (e.shiftKey && alongLane[e.key]) || (!scrolls && alongStory[e.key]) || keys[e.key];
   if (!f) return;
   e.preventDefault();
   if (playing && e.key !== ' ') play(false);
@@ -192,10 +201,16 @@ if (at('whole')) {
     root.classList.toggle('frame', !document.fullscreenElement),
   );
 }
-if (at('copy'))
-  at('copy').addEventListener('click', () =>
-    navigator.clipboard.writeText(at('again').textContent),
-  );
+at('copy')?.addEventListener('click', async () => {
+  try {
+    await navigator.clipboard.writeText(at('again').textContent);
+    at('copy').dataset.say = 'view.copied';
+  } catch {
+    getSelection().selectAllChildren(at('again'));
+    at('copy').dataset.say = 'view.copy.refused';
+  }
+  language.apply(at('repeat'));
+});
 
 // The menus of nodes and kinds.
 function menu(id, names, set, value) {
@@ -232,11 +247,15 @@ document.documentElement.classList.add('js');
 at('app').hidden = false;
 refilter();
 (() => {
-  const wanted = location.hash ? run.seq.indexOf(Number(location.hash.slice(1))) : -1;
+  const wanted = run.addressed(location.hash);
   const i = wanted >= run.first ? wanted : run.select >= 0 ? run.select : story.opening;
   if (run.n) {
     choose(i);
     diagram.show(i, true);
   }
 })();
+addEventListener('hashchange', () => {
+  const wanted = run.addressed(location.hash);
+  choose(wanted >= 0 ? wanted : view.sel);
+});
 document.documentElement.dataset.ready = 'true';

@@ -96,7 +96,22 @@ const run = (() => {
     return out;
   };
 
+  /** @type {(i: number) => string} "#12" for event 12, and "#12.1" for the next row with it */
+  const address = i => {
+    const later = i - seq.indexOf(seq[i], Math.min(i, p.first));
+    return '#' + seq[i] + (later ? '.' + later : '');
+  };
+
+  /** @type {(hash: string) => number} the row with an address, or -1 */
+  const addressed = hash => {
+    const [number, later = 0] = hash.slice(1).split('.').map(Number);
+    const i = seq.indexOf(number, p.first) + later;
+    return i >= p.first && seq[i] === number && address(i) === hash ? i : -1;
+  };
+
   return {
+    address,
+    addressed,
     n,
     first: p.first,
     broke: p.break,

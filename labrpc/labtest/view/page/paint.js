@@ -102,11 +102,12 @@ const paint = (() => {
       const from = Math.max(margin, X(Math.max(bar.from, run.first))),
         to = bar.to >= 0 ? X(bar.to) : end;
       if (to < margin || from > W) continue;
-      const edge = bar.bad ? '--bad' : bar.hollow ? '--warn' : bar.faint ? '--faint' : '--accent';
+      const odd = bar.hollow || bar.repeat;
+      const edge = bar.bad ? '--bad' : odd ? '--warn' : bar.faint ? '--faint' : '--accent';
       g.globalAlpha = view.dims(bar.from) ? 0.3 : 1;
       g.fillStyle = color('--panel');
       g.strokeStyle = color(edge);
-      g.lineWidth = bar.bad ? 2 : 1;
+      g.lineWidth = bar.bad || bar.repeat ? 2 : 1;
       g.beginPath();
       g.roundRect(from, Y(bar.lane) - 6, Math.max(3, Math.min(W + 9, to) - from), 12, 4);
       if (!bar.hollow) g.fill();

@@ -6,7 +6,7 @@ function jump(i, label = '#' + run.seq[i]) {
     'a',
     {
       class: 'jump',
-      href: '#' + run.seq[i],
+      href: run.address(i),
       onclick: e => {
         e.preventDefault();
         choose(i);

@@ -73,13 +73,6 @@ lenses.push(
       return entries;
     };
 
-    // room is the number of entries that fit beside the other columns.
-    const room = () =>
-      Math.max(
-        6,
-        Math.min(30, Math.floor((document.getElementById('lens').clientWidth - 345) / 27)),
-      );
-
     // known returns a cell with a number of a server. Where its state is guessed from messages, a
     // field of the usual name takes the place of the guess.
     const known = (r, i, value, name) => {
@@ -91,15 +84,22 @@ lenses.push(
     };
     const guessed = i => run.text(i).startsWith('guessed from ');
 
-    const table = (rows, i) => {
+    /**
+     * Returns a cluster's table.
+     * @param {object[]} rows
+     * @param {number} i the selected event
+     * @param {boolean} facts whether it has the columns from the role to the last index
+     * @param {number} count how many of the logs' last entries it has
+     */
+    const table = (rows, i, facts, count) => {
       const lastIndex = Math.max(...rows.map(r => r.s.LastIndex)),
-        first = Math.max(1, lastIndex - room() + 1),
+        first = Math.max(1, lastIndex - count + 1),
         indexes = [];
       for (let x = first; x <= lastIndex; x++) indexes.push(x);
       const head = element(
         'tr',
         {},
-        ...['', 'role', 'term', 'vote', 'commit', 'last'].map(heading),
+        ...(facts ? ['', 'role', 'term', 'vote', 'commit', 'last'] : ['']).map(heading),
         ...indexes.map(x => element('th', {}, (x === first && first > 1 ? '…' : '') + x)),
       );
       const cell = ({ s, log, guessed }, x) => {
@@ -120,39 +120,41 @@ lenses.push(
           log[x] + (guessed ? '?' : ''),
         );
       };
-      return element(
-        'div',
-        { class: 'wide' },
-        element(
-          'table',
-          {},
-          head,
-          ...rows.map(r =>
-            element(
-              'tr',
-              r.lane === run.lane[i] ? { class: 'here' } : {},
-              element('td', {}, run.lanes[r.lane]),
-              element(
-                'td',
-                {},
-                element(
-                  'span',
-                  {
-                    class: 'tag',
-                    style: `background:var(${r.down ? '--bad' : color(r.s.Role)})`,
-                  },
-                  r.down ? caption('down') : caption(r.s.Role) + (r.guessed ? '?' : ''),
-                ),
-              ),
-              known(r, i, r.s.Term, 'currentTerm'),
-              known(r, i, r.s.VotedFor, 'votedFor'),
-              known(r, i, r.s.CommitIndex, 'commitIndex'),
-              known(r, i, r.s.LastIndex),
-              ...indexes.map(x => cell(r, x)),
-            ),
-          ),
-        ),
-      );
+      const look = r => `background:var(${r.down ? '--bad' : color(r.s.Role)})`;
+      const role = r =>
+        element('span', { class: 'tag', style: look(r) },
+          r.down ? caption('down') : caption(r.s.Role) + (r.guessed ? '?' : ''));
+      const factsOf = r => [
+        element('td', {}, role(r)),
+        known(r, i, r.s.Term, 'currentTerm'),
+        known(r, i, r.s.VotedFor, 'votedFor'),
+        known(r, i, r.s.CommitIndex, 'commitIndex'),
+        known(r, i, r.s.LastIndex),
+      ];
+      const row = r =>
+        element('tr', r.lane === run.lane[i] ? { class: 'here' } : {},
+          element('td', {}, run.lanes[r.lane]),
+          facts ? factsOf(r) : [],
+          indexes.map(x => cell(r, x)));
+      return element('div', { class: 'wide' }, element('table', {}, head, rows.map(row)));
+    };
+
+    /**
+     * Returns the table with as many entries as fit in the panel. If those are only a few, the
+     * logs get a table of their own.
+     * @type {(rows: object[], i: number, facts?: boolean) => HTMLElement[]}
+     */
+    const fitted = (rows, i, facts = true) => {
+      const [most, few, widestCell] = [30, 5, 60];
+      for (let count = most; count >= few; ) {
+        const tried = document.getElementById('lens').appendChild(table(rows, i, facts, count));
+        const excess = tried.scrollWidth - tried.clientWidth;
+        tried.remove();
+        if (excess <= 0) return [tried];
+        count -= Math.ceil(excess / widestCell);
+      }
+      if (!facts) return [table(rows, i, false, few)];
+      return [table(rows, i, true, 0), ...fitted(rows, i, false)];
     };
 
     // commandsOf lists the last entries of a server's log, with the commands that messages
@@ -258,7 +260,7 @@ lenses.push(
         return element(
           'div',
           {},
-          ...sorted.map(([, rows]) => table(rows, i)),
+          ...sorted.map(([, rows]) => fitted(rows, i)),
           element('p', {}, say('view.raft.cells')),
           sorted[0][1].some(r => r.guessed)
             ? element('p', {}, say('view.raft.guess'))

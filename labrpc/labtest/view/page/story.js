@@ -102,7 +102,7 @@ const story = (() => {
     return element(
       'a',
       {
-        href: '#' + run.seq[line.i],
+        href: run.address(line.i),
         class: line.look || null,
         onclick: e => {
           e.preventDefault();

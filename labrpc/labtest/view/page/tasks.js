@@ -9,6 +9,11 @@ lenses.push(
       return whole >= 0 ? whole : run.laneNamed(worker.replace(/\.\d+$/, ''));
     };
     const name = id => `${id.Phase} ${id.N}`;
+    // The first attempt at each task. A request that is repeated gets the same attempt.
+    const handedOut = changes.map(run.state).filter(c => c.What === 'handed out');
+    const firstAttempts = new Map(handedOut.toReversed().map(c => [name(c.ID), c.Attempt]));
+    /** @type {(change: {ID: object, Attempt: string}) => boolean} */
+    const isRepeat = c => c.Attempt !== firstAttempts.get(name(c.ID));
     const ends = new Set(['finished', 'refused', 'failed', 'not committed']);
     // A change of the whole job names no task: its ID is left at that of the first map task.
     const jobChanges = { over: 'ends the job', resumed: 'resumes the job' };
@@ -46,7 +51,8 @@ lenses.push(
               lane: worker,
               from: i,
               to: -1,
-              label: name(c.ID),
+              label: name(c.ID) + (isRepeat(c) ? ' again' : ''),
+              repeat: isRepeat(c),
               tip: `attempt ${c.Attempt}`,
               attempt: c.Attempt,
             };
@@ -62,6 +68,8 @@ lenses.push(
             phase = name(c.ID);
           if (c.What in jobChanges) return [{ i, weight: 3, text: aboutJob(c) }];
           const who = run.lanes[laneOf(c.Worker)] ?? c.Worker;
+          if (c.What === 'handed out' && isRepeat(c))
+            return [{ i, weight: 2, look: 'fault', who, text: `is given ${phase} again` }];
           if (c.What === 'handed out')
             return [{ i, weight: 1, who, text: `is given ${phase}` }];
           if (c.What === 'finished')

@@ -1,25 +1,5 @@
 // What to do: the labs, their challenges, things to try, hints, and the verdict of the checks.
 
-/** Things that the browser remembers, if it is allowed to. */
-const remembered = {
-  /** @param {string} key */
-  get(key) {
-    try {
-      return localStorage.getItem('lab.' + key);
-    } catch {
-      return null;
-    }
-  },
-  /** @type {(key: string, value: string) => void} */
-  set(key, value) {
-    try {
-      localStorage.setItem('lab.' + key, value);
-    } catch {
-      // It is forgotten with the page.
-    }
-  },
-};
-
 const guide = (() => {
   let [tip, hints] = [0, 0];
   let [drawn, subject, judged] = ['', '', ''];
