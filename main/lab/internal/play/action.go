@@ -173,6 +173,8 @@ func errBadValue(op string, field catalog.Field) *Text {
 		return NewText("play.error.range", args...)
 	case catalog.Text, catalog.LongText:
 		return NewText("play.error.length", args...)
+	case catalog.Nodes:
+		return NewText("play.error.nobody", args...)
 	default:
 		return errBadField(op, field.Name)
 	}

@@ -166,6 +166,7 @@ func TestRefusalsChangeNothing(t *testing.T) {
 		"play.error.op":        {Op: "explode"},
 		"play.error.field":     {Op: "crash", Node: leader, Args: map[string]any{"x": 1}},
 		"play.error.node":      {Op: "cut", Node: leader, Args: map[string]any{"to": "raft/9"}},
+		"play.error.nobody":    {Op: "partition"},
 		"play.error.now":       {Op: "restart", Node: leader},
 		"play.error.range":     {Op: "put", Node: leader, Args: map[string]any{"value": 1e30}},
 		"play.error.message":   {Op: "drop", Message: "request 1 a b"},

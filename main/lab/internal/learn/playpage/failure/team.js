@@ -5,8 +5,6 @@
 
 (() => {
   const mostLockers = 6;
-  /** @type {(value: string) => string} */
-  const fit = value => value.replace(/^.{2,}(.{18})$/su, '…$1');
 
   /** @type {(id: string) => Slip | undefined} a client's latest request, if it is a store's */
   function slipOf(id) {
@@ -28,7 +26,7 @@
       if (!pairs.length || pairs.some(([, v]) => typeof v !== 'string')) return [];
       const more = Math.max(0, pairs.length - mostLockers);
       return [h('div', { class: 'lockers' }, h('small', {}, name),
-        slips.lockers({ lockers: pairs.slice(0, mostLockers), more }, fit))];
+        slips.lockers({ lockers: pairs.slice(0, mostLockers), more }))];
     });
   }
 

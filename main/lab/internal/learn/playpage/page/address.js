@@ -18,7 +18,8 @@ const address = (() => {
   function show(link) {
     if (session.opening) return; // it names the next run already
     const guided = scene.current();
-    history.replaceState(null, '', guided ? ofScene(session.lab.id, guided.id) : ofRun(link));
+    if (guided) history.replaceState(history.state, '', ofScene(session.lab.id, guided.id));
+    else history.replaceState(null, '', ofRun(link));
   }
 
   /** Opens what the address names. If that is no good, it says why and opens what is nearest. */
@@ -49,6 +50,13 @@ const address = (() => {
       trouble = notice.current();
     } else if (unknown)
       trouble = { text: { key: 'play.page.unknown', args: { name: unknown.slice(0, 60) } } };
+
+    // A reload resumes a scene at its step, unless the run no longer repeats.
+    const kept = history.state;
+    if (script && !trouble && kept?.lab === lab.id && kept.scene === script.id) {
+      const opened = await session.open({ case: kept.case }, env, script, kept.marks);
+      if ((opened && !notice.current()) || !engine.alive()) return;
+    }
 
     if (!(await session.open({ lab: lab.id, setup: setup.id }, env, script))) return;
     if (trouble) notice.show(trouble);

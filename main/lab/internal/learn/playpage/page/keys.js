@@ -1,4 +1,4 @@
-// Shortcuts. Every control can also be reached with Tab.
+// Shortcuts, and double-clicks. Every control can also be reached with Tab.
 
 (() => {
   function nextNode() {
@@ -51,4 +51,18 @@
     e.preventDefault();
     keys[e.key]();
   });
+
+  // A click may move the controls. The rest of a double-click must not press another one.
+  /** @type {{control?: Element | null, label?: string}} what the first click has pressed */
+  let first = {};
+  /** @param {MouseEvent} e */
+  function guard(e) {
+    const control = e.target instanceof Element ? e.target.closest('button, a') : null;
+    const label = control?.textContent;
+    if (e.detail === 1) first = { control, label };
+    if (e.detail < 2 || !control || control === first.control || label === first.label) return;
+    e.preventDefault();
+    e.stopImmediatePropagation();
+  }
+  addEventListener('click', guard, { capture: true });
 })();

@@ -3,11 +3,14 @@
 /**
  * @typedef {object} Notice
  * @property {Phrase} text
+ * @property {boolean} [brief] whether it answers an input, and so ends by itself
  * @property {string} [details] such as the output of a panic
  * @property {{label: string, run: () => unknown}} [remedy] label is a key
  */
 
 const notice = (() => {
+  const readingTime = 8000; // real ms
+  let timer = 0;
   /** @type {Notice | undefined} */
   let current;
 
@@ -32,6 +35,8 @@ const notice = (() => {
   /** @param {Notice} next */
   function show(next) {
     current = next;
+    clearTimeout(timer);
+    if (next.brief) timer = setTimeout(clear, readingTime);
     draw();
   }
 

@@ -1,10 +1,12 @@
 // Guided scenes: one sentence and one action at a time. Time stands still until the user presses
 // the step's button, and then runs to the step's cue. See playpage.Step.
 
+/** @typedef {{at: number, message?: string}} Mark how a step began */
+
 const scene = (() => {
   /** @type {Scene | undefined} */
   let script;
-  /** @type {{at: number, message?: string}[]} how each step began, up to the current one */
+  /** @type {Mark[]} up to the current step */
   let marks = [];
   /**
    * While a step runs: how many cues are left, when it ends, and the message of the latest cue.
@@ -24,9 +26,16 @@ const scene = (() => {
   /** @type {(s: Scene, name: string) => string} */
   const keyOf = (s, name) => `play.${session.lab.id}.${s.id}.${name}`;
 
-  /** @param {Scene} [next] of a run that is being opened */
-  function begin(next) {
-    [script, marks, underway] = [next, [], undefined];
+  /** @type {(next?: Scene, reached?: Mark[]) => void} for a run that is being opened */
+  function begin(next, reached = []) {
+    [script, marks, underway] = [next, reached.slice(0, next?.steps.length), undefined];
+  }
+
+  /** Keeps the beginning of the current step in the browser's history, for address.open. */
+  async function bookmark() {
+    const place = { lab: session.lab.id, scene: script?.id, marks: [...marks] };
+    const reply = await session.ask({ cmd: 'export' });
+    if (reply?.case) history.replaceState({ ...place, case: reply.case }, '');
   }
 
   /** Selects what the current step is about. */
@@ -42,6 +51,7 @@ const scene = (() => {
     marks.push({ at: session.frame.now, message: underway?.message });
     [underway, session.running] = [undefined, false];
     point();
+    bookmark();
   }
 
   /**
@@ -49,8 +59,9 @@ const scene = (() => {
    * @param {boolean} met whether an event has met the step's cue
    */
   function follow(met) {
-    const { now, verdict } = session.frame;
+    const { now, verdict, reset } = session.frame;
     if (script && !marks.length) return enter();
+    if (script && reset && !underway) point();
     if (!underway) return;
     if (met && underway.cues) {
       underway.cues--;
@@ -115,6 +126,7 @@ const scene = (() => {
     await session.rewind(marks[marks.length - 1].at);
     if (!script) return;
     point();
+    bookmark();
     session.changed();
   }
 

@@ -25,7 +25,10 @@ const session = {
   selected: '',
   /** @type {Message | undefined} */
   message: undefined,
-  /** @type {Exported | undefined} the case after the last action, which outlives the engine */
+  /**
+   * The case after the last action, which outlives the engine. done is the number of its actions.
+   * @type {Exported & {done: number} | undefined}
+   */
   saved: undefined,
   /** @type {number | undefined} the time that the user has asked for */
   target: undefined,
@@ -49,7 +52,7 @@ const session = {
   take(reply, fresh) {
     const s = session;
     const message = reply.error ?? reply.notice;
-    if (message) notice.show({ text: message });
+    if (message) notice.show({ text: message, brief: !fresh && !reply.verdict });
     if (!reply.verdict) return;
     const { actions = s.frame.actions, done = s.frame.done } = reply; // sent when they change
     const { nodes, messages, cuts, panels } = reply;
@@ -126,8 +129,9 @@ const session = {
    * @param {{lab?: string, setup?: string, link?: string, case?: string, to?: number}} what
    * @param {Env} env that it probably needs
    * @param {Scene} [script] that guides through it
+   * @param {Mark[]} [marks] the steps of that scene that the case has reached
    */
-  async open(what, env, script) {
+  async open(what, env, script, marks) {
     session.pause();
     session.target = undefined;
     notice.clear();
@@ -135,7 +139,7 @@ const session = {
     /** @param {Frame} reply */
     function take(reply) {
       release();
-      if (reply.verdict) scene.begin(script);
+      if (reply.verdict) scene.begin(script, marks);
       session.take(reply, true);
     }
     const reply = await engine.send({ cmd: 'open', ...what }, take, env).finally(release);
@@ -182,8 +186,11 @@ const session = {
   async save() {
     /** @type {Exported & {error?: Phrase} | undefined} */
     const reply = await session.ask({ cmd: 'export' });
+    // After a rewind, the export lacks the actions that lie ahead. The earlier case has them.
+    const { actions, done } = session.frame;
+    const losesActions = done < Math.min(actions.length, session.saved?.done ?? 0);
     if (reply?.error) notice.show({ text: reply.error });
-    else if (reply) session.saved = reply;
+    else if (reply && !losesActions) session.saved = { ...reply, done };
     address.show(session.saved?.link);
     return session.saved;
   },
@@ -212,7 +219,7 @@ const session = {
   /** @type {(action: Action) => Promise<Panel[]>} asks a question, which changes nothing */
   async query(action) {
     const reply = await session.ask({ cmd: 'query', ...action });
-    if (reply?.error) notice.show({ text: reply.error });
+    if (reply?.error) notice.show({ text: reply.error, brief: true });
     return reply?.panels ?? [];
   },
 

@@ -67,6 +67,8 @@
     sharing.close();
     if (reply?.error) notice.show({ text: reply.error });
     if (!reply?.page) return;
+    const ids = session.frame.nodes.map(n => n.id).filter(id => cast.name(id) !== id);
+    write(byId('names'), ids.map(id => `${id} = ${cast.name(id)}`).join(' · '));
     byId('viewer').setAttribute('srcdoc', reply.page);
     recorded.showModal();
   }

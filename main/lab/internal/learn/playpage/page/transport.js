@@ -59,7 +59,10 @@ const transport = (() => {
     const text = time.value.normalize('NFKC').trim().replace(/[,。]/, '.').replace(/\s*s$/, '');
     typing = false;
     if (/^(\d+\.?\d*|\.\d+)$/.test(text)) session.seek(Number(text) * 1e9);
-    else notice.show({ text: { key: 'play.page.time.bad', args: { text: text.slice(0, 40) } } });
+    else {
+      const args = { text: text.slice(0, 40) };
+      notice.show({ text: { key: 'play.page.time.bad', args }, brief: true });
+    }
   }
 
   function draw() {

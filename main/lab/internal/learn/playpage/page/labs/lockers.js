@@ -20,8 +20,8 @@
  */
 
 const slips = (() => {
-  /** @type {(value: string) => string} what fits of a value: its end, where appends show */
-  const ending = value => value.replace(/^.{2,}(.{6})$/su, '…$1');
+  /** @type {(value: string, most: number) => string} a long value's end, where appends show */
+  const ending = (value, most) => value.replace(RegExp(`^.{2,}(.{${most}})$`, 'su'), '…$1');
 
   /**
    * Returns a request in words. Its key looks like a locker's label, or "a" would read as a word.
@@ -29,7 +29,7 @@ const slips = (() => {
    */
   function words({ op, key = '', value = '' }) {
     if (!op) return h('span', { class: 'command' }, '?');
-    const text = say('play.slip.' + op, { key: '\0', value: ending(value) });
+    const text = say('play.slip.' + op, { key: '\0', value: ending(value, 6) });
     const [before, after] = text.split('\0');
     return h('span', { class: 'command', title: say('play.slip.' + op, { key, value }) },
       before, key ? h('span', { class: 'key' }, key) : '', after ?? '');
@@ -62,11 +62,11 @@ const slips = (() => {
     return { id, element: h('div', { class: 'customer' }, stage.seat(id).element, tray), show };
   }
 
-  /** @type {(c: Contents, fit?: typeof ending) => Child[]} */
-  const lockers = ({ lockers = [], more }, fit = ending) => [
+  /** @type {(c: Contents) => Child[]} */
+  const lockers = ({ lockers = [], more }) => [
     ...lockers.map(([key, value]) =>
       h('div', { class: 'locker', title: say('play.store.locker', { key, value }) },
-        h('span', {}, key), h('b', {}, fit(value)))),
+        h('span', {}, key), h('b', {}, ending(value, 18)))),
     more ? '+' + more : '',
   ];
 

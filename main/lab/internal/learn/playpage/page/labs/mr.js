@@ -105,7 +105,7 @@
   function leaveScene() {
     scene.leave();
     session.run(true);
-    notice.show({ text: { key: 'play.mr.story.short' } });
+    notice.show({ text: { key: 'play.mr.story.short' }, brief: true });
   }
 
   /** Makes the form for the user's text. It explains the limits better than the engine does. */
@@ -123,7 +123,7 @@
       e.preventDefault();
       e.stopPropagation();
       const key = size ? 'play.mr.too-long' : 'play.mr.no-words';
-      notice.show({ text: { key, args: { size: String(size), most: String(most) } } });
+      notice.show({ text: { key, args: { size: String(size), most: String(most) } }, brief: true });
     }
     const element = h('div', { class: 'forms' }, form);
     element.addEventListener('submit', check, { capture: true });

@@ -41,8 +41,7 @@
       h('h3', {}, say('play.store.part.' + name), h('span', {}, say(`play.store.term.${name}`))),
       ...servers.map(n =>
         h('div', { class: `${name} ${n.state}`, 'data-key': n.id, role: 'group',
-          'aria-label': cast.name(n.id), tabindex: name === 'lockers' ? 0 : null }, // it scrolls
-          fill(desks[n.id], n))),
+          'aria-label': cast.name(n.id) }, fill(desks[n.id], n))),
     ];
     // A crash wipes the memory. The log and the snapshot are on the disk.
     const wiped = () => [h('i', {}, say('play.store.wiped'))];
