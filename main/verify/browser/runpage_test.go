@@ -131,15 +131,18 @@ func TestSmallControlsOfARunsPage(t *testing.T) {
 	assert.Equal(t, "dark", eval[string](t, p.tab, "document.documentElement.dataset.theme ?? ''"))
 	legible(t, p.tab)
 
-	for says, clipboard := range map[string]string{"copied": "{writeText() {}}", "selected": "{}"} {
+	clipboards := map[string]string{"copied": "{writeText() {}}", "selected": "{}"}
+	for says, clipboard := range clipboards {
 		run(t, p.tab,
 			"Object.defineProperty(navigator, 'clipboard', {configurable: true, value: "+
 				clipboard+"})")
 		p.do(chromedp.Click(chromedp.CSS("#copy")))
 		drawn(t, p.tab)
 		assert.Contains(t, text(t, p.tab, "#copy"), says)
+		if says == "selected" {
+			assert.Equal(t, "go test", eval[string](t, p.tab, "String(getSelection())"))
+		}
 	}
-	assert.Equal(t, "go test", eval[string](t, p.tab, "String(getSelection())"))
 	shoot(t, p.tab, "small-controls")
 }
 

@@ -123,7 +123,8 @@
       e.preventDefault();
       e.stopPropagation();
       const key = size ? 'play.mr.too-long' : 'play.mr.no-words';
-      notice.show({ text: { key, args: { size: String(size), most: String(most) } }, brief: true });
+      const args = { size: String(size), most: String(most) };
+      notice.show({ text: { key, args }, brief: true });
     }
     const element = h('div', { class: 'forms' }, form);
     element.addEventListener('submit', check, { capture: true });
