@@ -14,6 +14,7 @@ package invariant
 import (
 	"hash/maphash"
 	"math"
+	"slices"
 	"strconv"
 	"sync"
 
@@ -175,7 +176,7 @@ func (m *Monitor) transition(s *server, t raft.Transition) {
 		m.checkAppendOnly(s, t)
 	}
 	m.ballots[ballot{s, t.Term}] = t.VotedFor
-	elected := leads(t) && !s.wasLeaderOf(t.Term)
+	elected := (leads(t) && !s.wasLeaderOf(t.Term)) || m.hasLedUnreported(s, t)
 	if elected {
 		m.checkElection(s, s.incarnation, t.Term)
 		m.checkVotes(s, t)
@@ -193,6 +194,17 @@ func (m *Monitor) transition(s *server, t raft.Transition) {
 }
 
 func leads(t raft.Transition) bool { return t.Role == raft.Leader }
+
+// hasLedUnreported reports whether the only voter has elected itself and appended an entry, but has
+// stepped down before it could report that, as when its disk hangs in that write.
+func (m *Monitor) hasLedUnreported(s *server, t raft.Transition) bool {
+	isOnlyVoter := len(m.servers) == 1
+	if c := s.members; c != nil {
+		isOnlyVoter = c.Old == nil && slices.Equal(c.Voters, []int{t.ID})
+	}
+	return isOnlyVoter && s.reports && t.Term > s.last.Term && t.VotedFor == t.ID &&
+		t.LastTerm == t.Term
+}
 
 // wasLeader reports whether the server led at its previous report in this incarnation.
 func (s *server) wasLeader() bool { return s.reports && s.last.Role == raft.Leader }

@@ -55,8 +55,7 @@ func TestReadmeQuotesARedRun(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(overlay, replace, 0o644))
 
-	const line = "./raft -run TestConcurrentStarts2B " +
-		"-lab.inject=drop=30%,delay=50ms,partition=2s,crash=1s"
+	const line = "./raft -run TestConcurrentStarts2B -lab.inject=drop=30%,delay=50ms,crash=1s"
 	test := exec.CommandContext(t.Context(), "go",
 		append([]string{"test", "-vet=off", "-overlay", overlay}, strings.Fields(line)...)...)
 	test.Dir = moduleDir

@@ -20,7 +20,7 @@
     - go test ./raft -v -run TestBackup2B -lab.seed=7 -lab.inject=drop=30%,crash=1s
     - go test ./raft -v -run TestBackup2B -lab.seeds=20
     - go test ./raft -v -run 2C -lab.seeds=20
-    - go test ./raft -run TestConcurrentStarts2B -lab.inject=drop=30%,delay=50ms,partition=2s,crash=1s
+    - go test ./raft -run TestConcurrentStarts2B -lab.inject=drop=30%,delay=50ms,crash=1s
     - command: go test ./raft -v -run 2B -lab.inject=drop=30%,delay=50ms,partition=2s,crash=1s
       append: -lab.seeds=1
     - {command: LAB_TIER=full go test ./raft, append: -run TestBasicAgree2B}
