@@ -14,7 +14,8 @@ type disk struct {
 
 	mu              sync.Mutex
 	state, snapshot []byte
-	unsynced        int // bytes
+	unsynced        int       // bytes
+	rewrittenAt     time.Time // when the latest Replace has ended
 }
 
 func (d *disk) Append(b []byte) error {
@@ -42,7 +43,21 @@ func (d *disk) Replace(state, snapshot []byte) error {
 	}
 	d.unsynced += len(state) + len(snapshot)
 	d.mu.Unlock()
-	return d.Sync()
+	err := d.Sync()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.rewrittenAt = time.Now()
+	return err
+}
+
+// rewritingSince returns for how long after began the disk has still been rewriting its log.
+func (d *disk) rewritingSince(began time.Time) time.Duration {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.byteTime == 0 {
+		return 0
+	}
+	return max(d.rewrittenAt.Sub(began), 0)
 }
 
 func (d *disk) State() []byte     { return d.read(&d.state) }

@@ -165,7 +165,7 @@ func (c cell) period() time.Duration {
 
 // offer runs a cell, and compares the outcome with its floors.
 func (c cell) offer(t *testing.T, net *labrpc.Network) {
-	startPlodders(t, net, c.bottleneck, c.mix.followers)
+	disks := startPlodders(t, net, c.bottleneck, c.mix.followers)
 	callers := make([]caller, int(c.factor*c.bottleneck.capacity*c.period().Seconds()))
 	for i := range callers {
 		callers[i] = newCaller(t, net, fmt.Sprint("client", i))
@@ -185,7 +185,19 @@ func (c cell) offer(t *testing.T, net *labrpc.Network) {
 	t.Logf("answers %d writes and %d reads in time, and recovers in %v", written, read, recovery)
 	assert.GreaterOrEqual(t, written, c.minWrites, "the writes that were answered in time")
 	assert.GreaterOrEqual(t, read, c.minReads, "the reads that were answered in time")
-	assert.LessOrEqual(t, recovery, c.maxRecovery, "the time to recover")
+
+	// A snapshot rewrites the backlog, for which all writes wait. Without a timeout, the load ends
+	// with the last answer, which may come during such a rewrite. That wait has a bound of its
+	// own.
+	var rewriting time.Duration
+	for _, d := range disks {
+		if c.timeout == 0 {
+			rewriting = max(rewriting, d.rewritingSince(ended))
+		}
+	}
+	const largestBacklog = 2 * miB
+	assert.LessOrEqual(t, rewriting, largestBacklog*c.bottleneck.byteTime, "the last rewrite")
+	assert.LessOrEqual(t, recovery-rewriting, c.maxRecovery, "the time to recover")
 }
 
 // warmUp opens the callers' sessions, and starts light traffic that lasts as long as the test.

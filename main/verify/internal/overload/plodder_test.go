@@ -70,13 +70,16 @@ func dialPlodders(net *labrpc.Network, from string) (ends []*labrpc.ClientEnd) {
 }
 
 // startPlodders starts the replicas, which draw the same random numbers in every run.
-func startPlodders(t *testing.T, net *labrpc.Network, b bottleneck, forwardReads bool) {
+func startPlodders(t *testing.T, net *labrpc.Network, b bottleneck, forwardReads bool) (
+	disks []*disk,
+) {
 	var peers []*raft.Raft
 	for me, name := range plodders {
 		seeded := func() *rand.Rand { return rand.New(rand.NewPCG(uint64(me), 0)) }
+		disks = append(disks, &disk{byteTime: b.byteTime})
 		server := &Plodder{service.Start(&plodder{usual: b.apply}, rsm.Config{
 			Servers: dialPlodders(net, name), Me: me, MaxRaftState: miB,
-			Persister: raft.NewPersister(&disk{byteTime: b.byteTime}),
+			Persister: raft.NewPersister(disks[me]),
 			Rand:      seeded(), Raft: raft.Config{Rand: seeded(), ForwardReads: forwardReads},
 		})}
 		t.Cleanup(server.Kill)
@@ -84,6 +87,7 @@ func startPlodders(t *testing.T, net *labrpc.Network, b bottleneck, forwardReads
 		peers = append(peers, server.Raft())
 	}
 	electSecond(t, peers)
+	return disks
 }
 
 // electSecond makes server 1 lead, so that a run does not depend on who wins the first election.
