@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -50,8 +51,11 @@ func solve(t *testing.T, release, skeleton, module string) (test string) {
 		to, clause = filepath.Join(module, "solution"), "package solution"
 	}
 	from := filepath.Join(release, solutionDir.FindStringSubmatch(read(t, traps+".txt"))[1])
-	copyCode(t, to, from, isSource,
-		func(code string) string { return packageClause.ReplaceAllString(code, clause) })
+	copyCode(t, to, from, isSource, func(code string) string {
+		// The step of upgrading.md for the constructors of the small solutions.
+		code = strings.ReplaceAll(code, "tinyraft.Make(", "tinyraft.MakeSimulated(")
+		return packageClause.ReplaceAllString(code, clause)
+	})
 	return firstStep.FindStringSubmatch(read(t, filepath.Join(module, "README.md")))[1]
 }
 

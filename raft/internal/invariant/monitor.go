@@ -195,8 +195,8 @@ func (m *Monitor) transition(s *server, t raft.Transition) {
 
 func leads(t raft.Transition) bool { return t.Role == raft.Leader }
 
-// hasLedUnreported reports whether the only voter has elected itself and appended an entry, but has
-// stepped down before it could report that, as when its disk hangs in that write.
+// hasLedUnreported reports whether the only voter has elected itself and appended an entry, but
+// has stepped down before it could report that, as when its disk hangs in that write.
 func (m *Monitor) hasLedUnreported(s *server, t raft.Transition) bool {
 	isOnlyVoter := len(m.servers) == 1
 	if c := s.members; c != nil {
