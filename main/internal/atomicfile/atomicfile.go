@@ -4,15 +4,12 @@ package atomicfile
 
 import (
 	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"syscall"
 	"time"
 
 	"6.824/labgob/wal/inuse"
@@ -42,9 +39,7 @@ func Write(name string, data []byte, opt Options) error {
 }
 
 // Replace writes and syncs a file that a user has named. An existing file keeps its permissions,
-// less the umask, and a symbolic link is followed. A device or a pipe is written to directly, and
-// so is a file that can't be replaced, as in a read-only folder, once write has succeeded.
-// write may be called twice.
+// and a symbolic link is followed. A device or a pipe is written to directly.
 func Replace(name string, write func(io.Writer) error) error {
 	if f := Stream(name); f != nil {
 		return buffered(f, write)
@@ -62,23 +57,15 @@ func Replace(name string, write func(io.Writer) error) error {
 		mode = info.Mode().Perm()
 	}
 	name = linkTarget(name)
-	var unwritten error
-	err = viaTemp(name, name, mode, time.Time{}, func(f *os.File) error {
-		if unwritten = buffered(f, write); unwritten != nil {
-			return unwritten
+	return viaTemp(name, name, mode, time.Time{}, func(f *os.File) error {
+		if created, err := f.Stat(); exists && err == nil && created.Mode().Perm() != mode {
+			_ = f.Chmod(mode) // The umask has narrowed it. Some file systems refuse chmod.
+		}
+		if err := buffered(f, write); err != nil {
+			return err
 		}
 		return f.Sync()
 	})
-	// A file that is mounted into a container is busy.
-	if !exists || unwritten != nil ||
-		!errors.Is(err, fs.ErrPermission) && !errors.Is(err, syscall.EBUSY) {
-		return err
-	}
-	var whole bytes.Buffer
-	if err := write(&whole); err != nil {
-		return err
-	}
-	return os.WriteFile(name, whole.Bytes(), mode)
 }
 
 // Stream returns standard output or standard error if name is a path for it, and otherwise nil.

@@ -73,14 +73,14 @@ func TestSaveKeepsADanglingLink(t *testing.T) {
 	require.FileExists(t, "file")
 }
 
-func TestSaveInAReadOnlyFolder(t *testing.T) {
-	dir := t.TempDir()
-	name := filepath.Join(dir, "file")
-	require.NoError(t, os.WriteFile(name, []byte("older"), 0o644))
-	require.NoError(t, os.Chmod(dir, 0o500))
-	defer os.Chmod(dir, 0o700)
-	require.NoError(t, atomicfile.Save(name, []byte("new")))
-	text, err := os.ReadFile(name)
+func TestSaveKeepsAModeThatTheUmaskWouldNarrow(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "file")
+	require.NoError(t, os.WriteFile(name, []byte("older"), 0o666))
+	require.NoError(t, os.Chmod(name, 0o666))
+	before, err := os.Stat(name)
 	require.NoError(t, err)
-	require.Equal(t, "new", string(text))
+	require.NoError(t, atomicfile.Save(name, []byte("new")))
+	after, err := os.Stat(name)
+	require.NoError(t, err)
+	require.Equal(t, before.Mode(), after.Mode())
 }

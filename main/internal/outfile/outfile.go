@@ -88,6 +88,13 @@ func probe(path string) (info fs.FileInfo, remove func(), err error) {
 	defer f.Close()
 	if created, err := filepath.EvalSymlinks(path); missing && err == nil {
 		remove = func() { os.Remove(created) } // and not a link that leads there
+	} else if err == nil { // Replacing the file takes a new one beside it.
+		beside, err := os.CreateTemp(filepath.Dir(created), "")
+		if err != nil {
+			return nil, nil, fmt.Errorf("%s can't be replaced: %w", path, err)
+		}
+		beside.Close()
+		os.Remove(beside.Name())
 	}
 	info, err = f.Stat()
 	return info, remove, err
