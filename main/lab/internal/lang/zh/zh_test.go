@@ -22,13 +22,9 @@ func TestTheCatalogsFitTheSource(t *testing.T) {
 	if err := p.Check(); err != nil {
 		t.Errorf("%v\nSee main/docs/dev/translating.md.", err)
 	}
-}
 
-func TestEveryCheckNamesItsPaper(t *testing.T) {
-	found, err := keys.Find(os.DirFS("../../../../.."))
-	require.NoError(t, err)
 	bareSection := regexp.MustCompile(`^(§|Theorem|Fig|Phase|step)`)
-	for _, key := range found {
+	for _, key := range p.keys {
 		if key.Role == keys.Paper && bareSection.MatchString(key.Text) {
 			t.Errorf("%s:%d: %q does not name its paper", key.File, key.Line, key.Text)
 		}

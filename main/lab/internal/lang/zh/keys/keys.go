@@ -6,11 +6,10 @@
 //     values of string parameters named check or paper (as in Check.Citing);
 //   - labels, which are the constants of type contract.Label, and the arguments of contract.Term
 //     and Translation.Of.
-//
-// The search relies on syntax and names, because type-checking the whole tree takes too long.
 package keys
 
 import (
+	"cmp"
 	"go/ast"
 	"go/types"
 	"io/fs"
@@ -39,177 +38,140 @@ type Key struct {
 
 // Find returns the keys in a repository, in source order. It ignores tests.
 func Find(tree fs.FS) ([]Key, error) {
-	idx, err := load(tree)
+	p, err := load(tree)
 	if err != nil {
 		return nil, err
 	}
-	s := &search{index: idx, paramRoles: map[param]Role{}}
-	s.setFirstParamRole(symbol{dir: contractDir, name: "Say"}, Format)
-	s.setFirstParamRole(symbol{dir: contractDir, name: "Term"}, Label)
-	s.setFirstParamRole(memberOf(contractDir, "Of"), Label)
-
-	// Each pass may discover more functions that forward a key. Repeat until a pass discovers
-	// none.
-	for {
-		knownParams := len(s.paramRoles)
-		s.found = nil
-		for _, decl := range idx.declarations {
-			s.visitDeclaration(decl)
-		}
-		if len(s.paramRoles) == knownParams {
-			return s.found, nil
+	s := &search{program: p, values: p.assignedValues(), paramRoles: map[*types.Var]Role{}}
+	for _, object := range p.info.Defs {
+		if fn, ok := object.(*types.Func); ok && firstParamRoles[fn.FullName()] != noRole {
+			s.paramRoles[fn.Signature().Params().At(0)] = firstParamRoles[fn.FullName()]
 		}
 	}
+
+	// Each pass may discover more functions that forward a key. Repeat until one discovers none.
+	for known := -1; known < len(s.paramRoles); {
+		known, s.found = len(s.paramRoles), nil
+		for _, file := range p.files {
+			ast.Inspect(file, s.visit)
+		}
+	}
+	return s.found, nil
 }
 
-// labelType is the type contract.Label.
-var labelType = symbol{dir: contractDir, name: "Label"}
+// The packages that declare the types and functions below.
+const (
+	contract = modulePrefix + labtestDir + "/contract"
+	sim      = modulePrefix + labtestDir + "/sim"
+)
+
+// firstParamRoles lists the functions whose first argument is a key.
+var firstParamRoles = map[string]Role{
+	contract + ".Say":                   Format,
+	contract + ".Term":                  Label,
+	"(" + contract + ".Translation).Of": Label,
+}
 
 // fieldRoles lists, by struct type, the fields that hold keys.
-var fieldRoles = map[symbol]map[string]Role{
-	{dir: simDir, name: "Check"}:        {"Name": Check, "Paper": Paper},
-	{dir: simDir, name: "Breach"}:       {"Check": Check, "Paper": Paper},
-	{dir: contractDir, name: "Failure"}: {"Check": Check, "Paper": Paper},
+var fieldRoles = map[string]map[string]Role{
+	sim + ".Check":        {"Name": Check, "Paper": Paper},
+	contract + ".Failure": {"Check": Check, "Paper": Paper},
 }
 
-// A param identifies a parameter of a function.
-type param struct {
-	function *function
-	position int
-}
+// namedRoles lists the parameters that are keys by their names.
+var namedRoles = map[string]Role{"check": Check, "paper": Paper}
 
 // A search holds the state of [Find].
 type search struct {
-	index      *index
-	paramRoles map[param]Role // the parameters whose arguments are known to be keys
+	*program
+	values     assignments
+	paramRoles map[*types.Var]Role // the parameters whose arguments are known to be keys
 	found      []Key
 }
 
-// setFirstParamRole records that the first argument of the named function is a key.
-func (s *search) setFirstParamRole(name symbol, role Role) {
-	for _, fn := range s.index.functions[name] {
-		s.paramRoles[param{function: fn, position: 0}] = role
-	}
-}
-
-// visitDeclaration collects the keys in a top-level declaration.
-func (s *search) visitDeclaration(decl *declaration) {
-	for _, node := range decl.keySites {
-		switch node := node.(type) {
-		case *ast.CallExpr:
-			s.visitCall(decl, node)
-		case *ast.CompositeLit:
-			s.visitLiteral(decl, node)
-		case *ast.ValueSpec:
-			if decl.resolve(node.Type) == labelType {
-				for _, value := range node.Values {
-					s.collect(decl, value, Label)
-				}
+// visit collects the keys in a node, without those in its children.
+func (s *search) visit(node ast.Node) bool {
+	switch node := node.(type) {
+	case *ast.CallExpr:
+		s.visitCall(node)
+	case *ast.CompositeLit:
+		for _, element := range node.Elts {
+			if field, isKeyed := element.(*ast.KeyValueExpr); isKeyed {
+				s.collect(field.Value, fieldRoles[s.typeName(node)][types.ExprString(field.Key)])
+			}
+		}
+	case *ast.ValueSpec:
+		for _, value := range node.Values {
+			if node.Type != nil && s.typeName(node.Type) == contract+".Label" {
+				s.collect(value, Label)
 			}
 		}
 	}
+	return true
+}
+
+// typeName returns the name of an expression's type with its package's path, or "".
+func (s *search) typeName(expr ast.Expr) string {
+	if named, ok := types.Unalias(s.info.TypeOf(expr)).(*types.Named); ok {
+		return named.String()
+	}
+	return ""
 }
 
 // visitCall collects the keys among the arguments of a call, or of a conversion to contract.Label.
-func (s *search) visitCall(decl *declaration, call *ast.CallExpr) {
-	if len(call.Args) == 1 && decl.resolve(call.Fun) == labelType {
-		s.collect(decl, call.Args[0], Label)
+func (s *search) visitCall(call *ast.CallExpr) {
+	callee := s.info.Types[call.Fun]
+	if callee.IsType() && s.typeName(call.Fun) == contract+".Label" {
+		s.collect(call.Args[0], Label)
 	}
-
-	var callees []*function
-	for _, fn := range s.index.callees(decl, call.Fun) {
-		if fn.acceptsArgCount(len(call.Args)) {
-			callees = append(callees, fn)
-		}
-	}
-	for _, fn := range callees {
-		for i := range min(len(call.Args), len(fn.stringParams)) {
-			role := s.roleOfParam(fn, i)
-			if role == noRole {
-				continue
-			}
-			isConstant := s.collect(decl, call.Args[i], role)
-			// Report a non-constant format as a key without text. Callees are matched by name
-			// only, so report nothing if one of the candidates has a non-string parameter at this
-			// position.
-			if role == Format && !isConstant && !anyTakesNonString(callees, i) {
-				s.addKey("", Format, call.Args[i])
-			}
-		}
-	}
-}
-
-// anyTakesNonString reports whether one of the functions has a non-string parameter at position.
-func anyTakesNonString(functions []*function, position int) bool {
-	return slices.ContainsFunc(functions, func(fn *function) bool {
-		return position < len(fn.stringParams) && fn.stringParams[position] == ""
-	})
-}
-
-// roleOfParam returns the role of the arguments that fn takes at position.
-func (s *search) roleOfParam(fn *function, position int) Role {
-	if role, ok := s.paramRoles[param{function: fn, position: position}]; ok {
-		return role
-	}
-	switch fn.stringParams[position] {
-	case "check":
-		return Check
-	case "paper":
-		return Paper
-	case "format":
-		// A function type has no body to analyze. If it also has a parameter named "check", assume
-		// that it reports a failed check, whose message is translated.
-		if fn.body == nil && fn.takesCheck {
-			return Format
-		}
-	}
-	return noRole
-}
-
-// visitLiteral collects the keys in a literal of one of the types in fieldRoles.
-func (s *search) visitLiteral(decl *declaration, literal *ast.CompositeLit) {
-	roles := fieldRoles[decl.resolve(literal.Type)]
-	if roles == nil {
+	if !callee.IsValue() {
 		return
 	}
-	for _, element := range literal.Elts {
-		field, isKeyed := element.(*ast.KeyValueExpr)
-		if !isKeyed {
+	signature, ok := callee.Type.Underlying().(*types.Signature)
+	if !ok {
+		return
+	}
+	params := slices.Collect(signature.Params().Variables())
+	for i, param := range params[:min(len(params), len(call.Args))] {
+		if !isString(param) {
 			continue
 		}
-		if role, ok := roles[types.ExprString(field.Key)]; ok {
-			s.collect(decl, field.Value, role)
+		role := cmp.Or(s.paramRoles[param.Origin()], namedRoles[param.Name()])
+		// The body of a function value is unknown. One that takes a check reports its failure.
+		isCheck := func(v *types.Var) bool { return v.Name() == "check" }
+		if param.Name() == "format" && slices.ContainsFunc(params, isCheck) {
+			role = Format
+		}
+		if isConstant := s.collect(call.Args[i], role); role == Format && !isConstant {
+			s.addKey("", Format, call.Args[i])
 		}
 	}
 }
+
+func isString(v *types.Var) bool { return types.Identical(v.Type(), types.Typ[types.String]) }
 
 // collect adds the possible values of expr as keys, and reports whether all of them are constants.
 // If expr is a parameter, the next pass collects its values from the function's callers.
-func (s *search) collect(decl *declaration, expr ast.Expr, role Role) (isConstant bool) {
-	texts, isConstant := s.index.stringValues(decl, expr, 0)
+func (s *search) collect(expr ast.Expr, role Role) (isConstant bool) {
+	if role == noRole {
+		return false
+	}
+	texts, isConstant := s.stringValues(expr, s.values, 0)
 	for _, text := range texts {
 		if text != "" {
 			s.addKey(text, role, expr)
 		}
 	}
-
-	ident, isIdent := expr.(*ast.Ident)
-	if !isIdent {
+	v := s.variable(expr)
+	if v == nil || v.Kind() != types.ParamVar || !isString(v) {
 		return isConstant
 	}
-	forwarded, isParam := decl.findStringParam(ident)
-	if !isParam {
-		return isConstant
-	}
-	s.paramRoles[forwarded] = role
-	// A parameter that is never reassigned counts as constant here: its callers are checked
-	// instead.
-	return isConstant || !decl.assigns(ident.Name)
+	s.paramRoles[v] = role
+	return isConstant || s.values[v] == nil // Its callers are checked instead.
 }
 
 // addKey records a key at the position of expr.
 func (s *search) addKey(text string, role Role, expr ast.Expr) {
-	position := s.index.fileSet.PositionFor(expr.Pos(), false)
-	key := Key{Text: text, Role: role, File: position.Filename, Line: position.Line}
-	s.found = append(s.found, key)
+	position := s.fileSet.PositionFor(expr.Pos(), false)
+	s.found = append(s.found, Key{text, role, position.Filename, position.Line})
 }

@@ -16,6 +16,8 @@ func TestFind(t *testing.T) {
 			func Term(name string) {}`)},
 		labtestDir + "/sim/s.go": {Data: []byte(`package sim
 			import "6.824/labrpc/labtest/contract"
+			type World struct{}
+			type Check struct{ Name, Other string }
 			const NoPanic = "a constant of the kit"
 			func (w *World) Violate(check, paper, format string, args ...any) {
 				contract.Say(format, args...)
@@ -33,7 +35,7 @@ func TestFind(t *testing.T) {
 				say("through a closure")
 				expect("a term")
 				t.Errorf("of a test")
-				_ = sim.Breach{Check: "in a struct", Text: "a text"}
+				_ = sim.Check{Name: "in a struct", Other: "a text"}
 				_ = scenario{Name: "TestA", Paper: "of a scenario"}
 				contract.Say(g())
 			}`)},
