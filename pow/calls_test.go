@@ -58,7 +58,8 @@ func (v *visit) answered(err error) bool {
 }
 
 func (v *visit) fail(format string, args ...any) {
-	v.actor.Abort("a node's answers follow from its chain and its pool", "", "%s: %s", v.cfg.Name,
+	v.actor.Require(false, "a node's answers follow from its chain and its pool", "", "%s: %s",
+		v.cfg.Name,
 		fmt.Sprintf(format, args...))
 }
 

@@ -106,7 +106,7 @@ func TestCrashDuringAClerksCallIsNoMistakeOfAHandler(t *testing.T) {
 		w.Sleep(time.Minute)
 		w.FailCheck(sim.CheckAssertion, "so that the report lists the mistakes")
 	})
-	require.Contains(t, outcome.Violation.Text, "so that the report")
+	require.Contains(t, outcome.Violation.Failure.What.String(), "so that the report")
 	require.Empty(t, outcome.Violation.Failure.Errors)
 }
 

@@ -24,7 +24,6 @@ import (
 
 	"6.824/kvraft"
 	"6.824/labrpc/labtest"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
 	"6.824/raft/rafttest"
@@ -99,10 +98,6 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvraft", abilities, opts...)
 	s.HasLeaders = true
 	s.Targets = rafttest.Targets(rafttest.MakeServers("kv", 7)...)
-	s.Kinds = checks.Kinds()
-	// Added faults may keep a client away until its session has expired.
-	s.Kinds[contract.Scripted] = append(s.Kinds[contract.Scripted],
-		rsmtest.CheckSessionInUseIsKept.Name)
 	s.Stages = []labtest.Stage{
 		{Name: "3A", Adds: rsmtest.AboutRestarts, Can: []labtest.Ability{Disk}},
 		{Name: "3B", Adds: rsmtest.AboutSnapshots}}

@@ -28,10 +28,11 @@ func (l *Lives) Count(_ int, n *int) { *n = l.n }
 // answer is 0 if the call fails.
 func withFaults(t *testing.T, faults string, run func(w *sim.World, ask func() int)) *runner {
 	t.Setenv("LAB_TRACES", os.DevNull)
-	kinds := sim.Kinds{contract.Cost: {"cheap"}, contract.Scripted: {"as planned"}}
-	r := &runner{t: t, suite: &Suite{Name: "kit", Kinds: kinds}, seed: 1}
+	r := &runner{t: t, suite: &Suite{Name: "kit"}, seed: 1}
 	require.NoError(t, r.addedFaults.Set(faults))
 	r.scenario = Scenario{Name: "TestIt", Limit: 2 * time.Minute, Run: func(w *sim.World) {
+		w.Redeclare(sim.Check{Name: "cheap", Kind: contract.Cost})
+		w.Redeclare(sim.Check{Name: "as planned", Scripted: true})
 		w.AddMachine("server", func(p *sim.Process) func() {
 			p.Serve(&Lives{w.Machine("server").Incarnation()})
 			return nil
@@ -256,7 +257,7 @@ func TestHooksOfAStoppedScriptDoNoHarm(t *testing.T) {
 					w.Go("trap", func(*sim.Actor) { w.Machine("server").Crash(disk.Keep) })
 				}
 			})
-			w.Abort("liveness", "", "no answer")
+			w.Require(false, "liveness", "", "no answer")
 		}
 	}).run(false)
 	require.True(t, res.OK, res.Failure)

@@ -146,7 +146,7 @@ func (b *batch) runOrPostpone(index int) {
 	b.postponeNotice.Do(func() {
 		printNow(b.t, fmt.Sprintf(
 			"%s gets more time later, unless another seed fails. So far it is %s",
-			r.label(), res.violation.Text))
+			r.label(), res.violation.Failure.What.String()))
 	})
 }
 

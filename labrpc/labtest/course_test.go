@@ -31,7 +31,7 @@ func TestOverdueFollowsTheCoursesLimit(t *testing.T) {
 					go end.Call("Nobody.Answers", 0, new(int))
 				}
 				if w.Sleep(10 * time.Second); w.Now() < c.takes {
-					wait.Overdue("in time", "", "still waiting")
+					wait.Fail(sim.Check{Name: "in time"}, "still waiting")
 				}
 			}
 		})
@@ -90,7 +90,7 @@ func TestAStormAfterABrokenRuleIsNotTraced(t *testing.T) {
 		res := (&runner{t: t, suite: NewSuite("lab", nil), seed: 1, scenario: Scenario{
 			Name:   "TestTheirs",
 			Course: true, Limit: time.Hour, Run: func(w *sim.World) {
-				w.ViolateBeyond("the rule", "", "it broke")
+				w.FailBeyond(sim.Check{Name: "the rule"}, "it broke")
 				w.Sleep(time.Second)
 				for range 101_000 {
 					w.Record(sim.Event{Kind: "retry"})

@@ -42,8 +42,8 @@ func TestDivergenceNamesTheFirstDifference(t *testing.T) {
 	other.compareNext(first[2])
 	other.finish()
 	require.NotNil(t, other.divergence)
-	require.Contains(t, other.violation().Text, " 1    0.000000s  b ")
-	require.Contains(t, other.violation().Text, " 1    0.000000s  x ")
+	require.Contains(t, other.violation().Failure.What.String(), " 1    0.000000s  b ")
+	require.Contains(t, other.violation().Failure.What.String(), " 1    0.000000s  x ")
 
 	short := &runComparison{firstRun: logOf(first)}
 	short.compareNext(first[0])
@@ -64,7 +64,7 @@ func TestDivergenceShowsWhatStatesDifferIn(t *testing.T) {
 	l.add(sim.Event{Kind: "report", State: state{3, 7, []string{"a", "b"}}})
 	d := &runComparison{firstRun: l}
 	d.compareNext(sim.Event{Kind: "report", State: state{3, 8, []string{"a", "b"}}})
-	require.Regexp(t, `(?m)^-.*"Commit":.*7`, d.violation().Text)
-	require.Regexp(t, `(?m)^\+.*"Commit":.*8`, d.violation().Text)
-	require.NotRegexp(t, `(?m)^[-+].*"Term"`, d.violation().Text)
+	require.Regexp(t, `(?m)^-.*"Commit":.*7`, d.violation().Failure.What.String())
+	require.Regexp(t, `(?m)^\+.*"Commit":.*8`, d.violation().Failure.What.String())
+	require.NotRegexp(t, `(?m)^[-+].*"Term"`, d.violation().Failure.What.String())
 }

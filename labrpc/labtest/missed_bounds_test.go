@@ -30,7 +30,9 @@ func TestARareMissOfABoundIsBadLuck(t *testing.T) {
 		"a reference":              {opts: []Option{Strict()}, fails: "in time"},
 		"a hang": {then: func(w *sim.World) { w.Sleep(time.Hour) },
 			fails: "in time"},
-		"a rule of ours": {then: func(w *sim.World) { w.ViolateBeyond("ours", "", "so") },
+		"a rule of ours": {then: func(w *sim.World) {
+			w.FailBeyond(sim.Check{Name: "ours"}, "so")
+		},
 			fails: "ours", says: "in 1 of 11 runs"},
 	} {
 		sc := Scenario{Name: "TestTheirs", Course: true, Limit: time.Minute}

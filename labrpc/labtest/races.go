@@ -44,7 +44,7 @@ func (r *runner) runRaceScenario() *result {
 	checkerTimedOut := violation.Failure.Undecided
 	timedOut := res.isFrozen() || checkerTimedOut
 	if timedOut && !isReference {
-		res.markInconclusive(violation.Text)
+		res.markInconclusive(violation.Failure.What.String())
 		if res.isFrozen() {
 			// The goroutines of a frozen run may still be using the CPU. When the lab command,
 			// which starts test processes, reads a result of the class Freeze, it kills this

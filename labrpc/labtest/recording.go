@@ -201,11 +201,11 @@ func newFooter(digest string, v *sim.Violation) trace.Footer {
 		Digest:  digest,
 		Check:   v.Check,
 		Paper:   v.Paper,
-		Text:    v.Text,
+		Text:    v.Failure.What.String(),
 		At:      v.At,
 		Seq:     v.Seq,
-		Stalls:  v.Stalls,
-		Locks:   v.Locks,
+		Stalls:  v.Failure.Stalls.String(),
+		Locks:   v.Failure.Locks.String(),
 		Failure: &firstViolation(v).Failure,
 	}
 }

@@ -12,27 +12,18 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/gotest"
+	"6.824/labrpc/labtest/syllabus"
 )
 
-// The course renumbered its labs in 2024, but our tests keep their names. This file lets
+// The course has renumbered its labs, but our tests keep their names. This file lets
 // "go test ./raft -run 3A" select the tests of part 2A, where it would otherwise select nothing.
 // Package testnames does the same for a learner's module, whose scenarios are subtests.
-
-// labNumbersOf2024 maps the name of each suite whose lab was renumbered to the lab's new number.
-var labNumbersOf2024 = map[string]string{
-	"raft": "3", "kvraft": "4", "shardctrler": "5", "shardkv": "5",
-}
-
-// staticShardTests belong to the store's part, 4B or 5B, but their names of 2024 end in 5A.
-var staticShardTests = []string{"TestStaticShards", "TestRejection"}
-
-// partInName matches the part at the end of a test's name, such as "2B".
-var partInName = regexp.MustCompile(`\d[A-D]$`)
 
 // acceptCourseNames translates the patterns of -run and -list. It translates -skip only together
 // with -run: by itself, -skip may be meant for another package, and would hide failures here.
 func (s *Suite) acceptCourseNames(m *testing.M) {
-	if labNumbersOf2024[s.Name] == "" || os.Getenv(contract.ExactVariable) != "" {
+	isRenumbered := len(syllabus.Of(s.Name).Renumberings()) > 0
+	if !isRenumbered || os.Getenv(contract.ExactVariable) != "" {
 		return
 	}
 	tests := testFunctions(m)
@@ -88,21 +79,27 @@ func (s *Suite) translatePattern(typed string, tests []string) (pattern string, 
 	}
 
 	var selected []string
+	lab := syllabus.Of(s.Name)
 	for _, test := range tests {
 		part := s.partOf(test)
 		if part == "" {
 			continue
 		}
-		newPart := contract.Renumbered(part, labNumbersOf2024[s.Name])
-		if slices.Contains(staticShardTests, test) && wanted.MatchString(test+"5A") {
-			newPart = "5A"
-		}
-		stem := strings.TrimSuffix(test, part)
-		// The course writes TestJoinLeave5B, but TestConcurrent1_5B.
-		courseNames := []string{stem + part, stem + newPart, stem + "_" + newPart}
-		if slices.ContainsFunc(courseNames, wanted.MatchString) {
-			selected = append(selected, test)
-			parts = append(parts, fmt.Sprintf("%s (%s in the course of 2024)", part, newPart))
+		for _, edition := range lab.Renumberings() {
+			number := lab.NumberIn(edition.Year)
+			newPart := syllabus.Renumbered(part, number)
+			if letter, ok := lab.OtherParts[test]; ok && wanted.MatchString(test+number+letter) {
+				newPart = number + letter
+			}
+			stem := strings.TrimSuffix(test, part)
+			// The course writes TestJoinLeave5B, but TestConcurrent1_5B.
+			courseNames := []string{stem + part, stem + newPart, stem + "_" + newPart}
+			if slices.ContainsFunc(courseNames, wanted.MatchString) {
+				selected = append(selected, test)
+				parts = append(parts,
+					fmt.Sprintf("%s (%s in the course of %d)", part, newPart, edition.Year))
+				break
+			}
 		}
 	}
 	slices.Sort(parts)
@@ -113,12 +110,12 @@ func (s *Suite) translatePattern(typed string, tests []string) (pattern string, 
 // partOf returns the part of the lab to which a test belongs, such as "2B", or "" if it has none.
 // In the labs on shards, the names don't say so, and only the course's tests belong to a part.
 func (s *Suite) partOf(test string) string {
-	if part := partInName.FindString(test); part != "" {
+	if part := syllabus.PartOf(test); part != "" {
 		return part
 	}
 	i := s.indexOf(test)
 	if i < 0 || !s.Scenarios[i].Course {
 		return ""
 	}
-	return partInName.FindString(s.firstSufficientStage(s.Scenarios[i]))
+	return syllabus.PartOf(s.firstSufficientStage(s.Scenarios[i]))
 }

@@ -1,7 +1,6 @@
 package labtest
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -117,8 +116,7 @@ func (r *runner) runAttempts(check string) *result {
 
 // reportCase builds the report for a run of c. It stores the report in res.Report, and its text in
 // res.Replayed. The report of a failure includes a timeline of events. If that timeline is
-// abridged, reportCase also stores the complete timeline in res.WholeStory, and the text of the
-// complete report in res.Unabridged.
+// abridged, reportCase also stores the complete timeline in res.WholeStory.
 func (r *runner) reportCase(c *shrink.Case, res *result) {
 	title := contract.Say("%s seed=%d: %s", c.Name(), c.Seed, c.Summary())
 	res.Report = &contract.Report{Title: title}
@@ -151,9 +149,6 @@ func (r *runner) reportCase(c *shrink.Case, res *result) {
 
 	command := contract.NewField(contract.AgainField, contract.Verbatim(r.reproOverride))
 	if wholeTimeline.Text(nil) != shortTimeline.Text(nil) {
-		unabridged := *res.Report
-		unabridged.More = append(slices.Clone(unabridged.More), wholeTimeline, command)
-		res.Unabridged = reportText(&unabridged)
 		res.WholeStory = wholeTimeline.Lines
 	}
 	res.Report.More = append(res.Report.More, shortTimeline, command)

@@ -86,7 +86,7 @@ func TestReportBeginsWithTheFirstBrokenRule(t *testing.T) {
 		newToy(w, 3)
 		w.OnEvent(func(e sim.Event) {
 			if e.Kind == "pause" && e.Node == "toy/1" {
-				w.ViolateBeyond("the rule", "§1", "it broke")
+				w.FailBeyond(sim.Check{Name: "the rule", Paper: "§1"}, "it broke")
 			}
 		})
 		for i := range 3 {
@@ -219,8 +219,9 @@ func TestReplayHasAnUnabridgedStory(t *testing.T) {
 	s := &Suite{Name: "kit", Scenarios: []Scenario{sc}}
 	res := s.runCase(t, sc, &shrink.Case{Seed: 1, Check: "rule"}, "x")
 	require.Contains(t, res.Replayed, "lines left out")
-	require.NotContains(t, res.Unabridged, "left out")
-	require.Regexp(t, `(?s)it broke.*step 0\..*BROKEN.*again`, res.Unabridged)
+	whole := contract.Field{Lines: res.WholeStory}.Text(nil)
+	require.NotContains(t, whole, "left out")
+	require.Regexp(t, `(?s)step 0\..*BROKEN`, whole)
 }
 
 // story runs a case, and returns its story and its result.

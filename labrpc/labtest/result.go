@@ -78,7 +78,7 @@ func newResult(r *runner, outcome *sim.Outcome) *result {
 	// If the code did something that the simulator does not support, describe that in Unmodelled.
 	violation := outcome.Violation
 	if violation != nil && violation.Check == contract.Modelled {
-		res.Unmodelled = violation.Text
+		res.Unmodelled = violation.Failure.What.String()
 	} else if outcome.Unmodelled {
 		res.Unmodelled = outcome.Frozen
 	}
@@ -90,7 +90,7 @@ func newResult(r *runner, outcome *sim.Outcome) *result {
 		// tuned. A run in which too little happened is then inconclusive instead of failed.
 		res.Overall = nil
 		if violation != nil && violation.Check == sim.NotVacuous {
-			res.markInconclusive(violation.Text)
+			res.markInconclusive(violation.Failure.What.String())
 		}
 	}
 	return res

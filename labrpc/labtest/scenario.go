@@ -12,6 +12,7 @@ import (
 	"6.824/labrpc/labtest/internal/gotest"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // A Scenario is a test that runs in a simulated world, once for each of several seeds.
@@ -116,5 +117,5 @@ func withSetup(sc Scenario, setup func(*sim.World)) Scenario {
 // displayName returns a scenario's name as it appears in the user's year of the course. For
 // example, TestBackup2B is shown as TestBackup3B if Raft was lab 3 in that year.
 func displayName(name string) string {
-	return contract.Renumbered(name, os.Getenv(contract.NumberVariable))
+	return syllabus.Renumbered(name, os.Getenv(contract.NumberVariable))
 }

@@ -495,7 +495,7 @@ func TestShrinkAbandonsASlowRun(t *testing.T) {
 	sc := Scenario{Name: "TestSlow", Limit: 24 * time.Hour, Run: func(w *sim.World) {
 		if runs++; runs == 1 {
 			w.Sleep(23 * time.Hour)
-			w.Abort("luck", "", "out of it")
+			w.Require(false, "luck", "", "out of it")
 		}
 		for {
 			w.Logf("busy")

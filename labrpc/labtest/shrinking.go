@@ -143,7 +143,7 @@ func (res *result) useShrunkReport(r *runner, shrunk *shrink.Result) {
 	timelineField := timeline.screenful(traced)
 	res.Shrunk = &contract.Shrunk{
 		Story:        timelineField.Text(nil),
-		What:         shrunk.Outcome.Violation.Text,
+		What:         shrunk.Outcome.Violation.Failure.What.String(),
 		File:         casePath,
 		Digest:       shrunk.Case.Digest,
 		Played:       shrunk.Case.Played,

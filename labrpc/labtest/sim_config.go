@@ -35,7 +35,6 @@ func (r *runner) simConfig(isTraced bool) sim.Config {
 
 		Daemons:   r.suite.Since(firstYearWithoutKill),
 		Course:    r.continuesAfterViolation(),
-		Kinds:     r.suite.Kinds,
 		Unwritten: slices.Concat(unwrittenParts, r.unwrittenParts),
 
 		Faults: r.faults,

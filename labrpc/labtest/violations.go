@@ -18,7 +18,6 @@ var (
 func newViolation(check sim.Check, description contract.Message) *sim.Violation {
 	return &sim.Violation{
 		Check:   check.Name,
-		Text:    description.String(),
 		Failure: contract.Failure{Check: check.Name, Kind: check.Kind, What: description},
 	}
 }
@@ -69,7 +68,6 @@ func copyTracedDetails(v, traced *sim.Violation) {
 	if traced.Failure.Finding != v.Failure.Finding {
 		// A finding is the diagnosed cause of a failure. The traced run knows which lines of code
 		// were executed, and has ruled out the original diagnosis. Use its description instead.
-		v.Text = traced.Text
 		v.Failure.What = traced.Failure.What
 		v.Failure.Finding = traced.Failure.Finding
 	}

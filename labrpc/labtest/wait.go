@@ -41,15 +41,6 @@ func (w Wait) Fail(check sim.Check, format string, args ...any) {
 	w.world.FailBeyond(check, format, args...)
 }
 
-// Overdue is like [Wait.Fail], but takes two strings in place of a [sim.Check]. check is the name
-// of the check, and paper is the section of a paper that states the checked property.
-func (w Wait) Overdue(check, paper, format string, args ...any) {
-	if w.failsCourse() {
-		w.world.Abort(check, paper, format, args...)
-	}
-	w.world.ViolateBeyond(check, paper, format, args...)
-}
-
 // failsCourse reports whether the wait has lasted so long that the course's test would fail too.
 func (w Wait) failsCourse() bool {
 	calls := w.world.Net().GetTotalCount() - w.callsBefore

@@ -100,8 +100,7 @@ func withoutMachines(w *sim.World, suite *labtest.Suite, im Implementation, s se
 		// With a poisoned record, Map is called for each line, so its calls are not the tasks.
 		func() (int, bool) { return c.repeatedCalls(mapping), !s.Poison },
 		func() (int, bool) { return c.repeatedCalls(reducing), true })
-	w.Declare(checks.Kinds())
-	w.Declare(sim.Kinds{contract.Scripted: {jobcheck.WorkersStayUntilJobIsOver.Name}})
+	w.Redeclare(jobcheck.WorkersStayUntilJobIsOver.AsScripted())
 	c.share.changed = c.checkFile
 	c.checkReports()
 	c.OnEvent(func(e sim.Event) {
@@ -223,8 +222,8 @@ func (c *cluster) workerReturned(i int, err error, hasResult bool) {
 		c.FailCheck(jobcheck.WorkersStayUntilJobIsOver,
 			"%s has exited, but the output is incomplete: %v", m.Name(), c.difference())
 	case c.suite.Has(Results) && !hasResult:
-		c.Declare(sim.Kinds{contract.Scripted: {workersLearnResult.Name}})
-		c.FailCheck(workersLearnResult, "%s has exited without the job's result", m.Name())
+		c.FailCheck(workersLearnResult.AsScripted(),
+			"%s has exited without the job's result", m.Name())
 	default:
 		c.Count(countWorkersThatLeft)
 		c.jobIsOver() // nobody asks the coordinator if added faults have stopped the script

@@ -95,8 +95,7 @@ func (c *cluster) surviveCrash() {
 // worker.
 func (c *cluster) keptWork() {
 	if n := len(c.calls[mapping].log); n > len(c.files)+len(c.workers) {
-		c.Declare(sim.Kinds{contract.Scripted: {completedTasksStayCompleted.Name}})
-		c.FailCheck(completedTasksStayCompleted,
+		c.FailCheck(completedTasksStayCompleted.AsScripted(),
 			"Map was called %d times for %d files by %d workers, after a single crash",
 			n, len(c.files), len(c.workers))
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -103,7 +104,7 @@ func newNetwork(w *sim.World, im implementation, s setup) *network {
 	if s.NoNodes {
 		return &network{World: w}
 	}
-	w.DeclareActs(acts)
+	w.DeclareAct(sim.Act{Fields: []*regexp.Regexp{chainNames}})
 	if s.Draw != nil {
 		s = s.Draw(w.Rand("setup"))
 	}

@@ -43,7 +43,6 @@
 package powtest
 
 import (
-	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -67,7 +66,6 @@ type Implementation[N Node] struct {
 // handle payments; opts declare the other abilities.
 func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("pow", abilitiesOf[N](), opts...)
-	s.Kinds = checks.Kinds()
 	s.Span = loadSpan
 	s.Targets = targets()
 	s.Excludes = map[string]string{fault.KindSkew: "a long skew leaves a clock minutes off, and " +
@@ -145,9 +143,4 @@ func protocolScenarios() []scenario {
 		powOnly[i].Needs = append(powOnly[i].Needs, Protocol)
 	}
 	return powOnly
-}
-
-// acts gives the checks without an act of their own the last change of a node's chain.
-var acts = map[string]sim.Act{
-	"": {Fields: []*regexp.Regexp{chainNames}},
 }

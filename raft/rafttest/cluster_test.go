@@ -63,7 +63,7 @@ func TestGapAfterARestartNamesItsCause(t *testing.T) {
 			apply(last + 1)
 		})
 		require.NotNil(t, o.Violation)
-		require.Contains(t, o.Violation.Text, want)
+		require.Contains(t, o.Violation.Failure.What.String(), want)
 	}
 }
 
@@ -89,5 +89,5 @@ func TestDamagedSnapshotOnABackup(t *testing.T) {
 
 	violation := restore(1).Violation
 	require.NotNil(t, violation)
-	require.Contains(t, violation.Text, "raft/1 restarts with a saved snapshot")
+	require.Contains(t, violation.Failure.What.String(), "raft/1 restarts with a saved snapshot")
 }

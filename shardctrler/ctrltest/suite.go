@@ -81,7 +81,6 @@ func Suite[C Configuration](im Implementation[C], opts ...labtest.Option) *labte
 	s := labtest.NewSuite("shardctrler", abilities, opts...)
 	s.HasLeaders = true
 	s.Targets = rafttest.Targets(rafttest.MakeServers("ctrler", 5)...)
-	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{{Name: "4A", Adds: rsmtest.AboutRestarts}}
 	s.Narrate(storyteller)
 	ours := implementation{Server: im.Server, Client: im.Client,

@@ -46,7 +46,7 @@ type tenure struct {
 
 func newOwners(w *sim.World, ctrler *rsmtest.Replicas, groups []*rsmtest.Replicas) *owners {
 	o := &owners{w: w, groups: groups, replies: map[uint64]bool{}, configs: map[int]assignment{},
-		assign: w.DeclareShards(shardOf)}
+		assign: w.DeclareShards("g", shardOf)}
 	w.OnMessage(func(e *labrpc.Event) {
 		if e.Kind != labrpc.Returned || !slices.Contains(ctrler.Servers, e.To) ||
 			slices.Contains(ctrler.Servers, e.From) {

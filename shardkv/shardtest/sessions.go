@@ -143,7 +143,8 @@ func regulars(st *Store) {
 		ctx, cancel := context.WithTimeout(context.Background(), st.healthy())
 		defer cancel()
 		_, err := client.Append(ctx, key, "x")
-		st.Ensure(err == nil, rsmtest.CheckSessionInUseIsKept,
+		// Added faults may keep a client away until its session has expired.
+		st.Ensure(err == nil, rsmtest.CheckSessionInUseIsKept.AsScripted(),
 			"%d clients write to a shard once, and another one all the time; a write failed: %v",
 			visitors, err)
 	}

@@ -1,7 +1,5 @@
 package contract
 
-import "regexp"
-
 // This file names the environment variables with which a tool configures a test binary.
 
 // FirstRuleVariable, if not empty, ends every run at its first failed check. By default, a run of
@@ -24,16 +22,3 @@ const ExactVariable = "LAB_EXACT_NAMES"
 // set, reports, commands and file names show test names with that number. JSON results, traces and
 // saved failures keep the original names.
 const NumberVariable = "LAB_NUMBER"
-
-// labSuffix matches the lab's number and the part's letter at the end of a test's name, as in
-// "2B".
-var labSuffix = regexp.MustCompile(`\d([A-D])$`)
-
-// Renumbered replaces the lab's number in a test's name. For example, "TestBackup2B" and "3" give
-// "TestBackup3B". The name is unchanged if number is empty, or if the name has no such suffix.
-func Renumbered(test, number string) string {
-	if number == "" {
-		return test
-	}
-	return labSuffix.ReplaceAllString(test, number+"${1}")
-}

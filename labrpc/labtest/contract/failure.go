@@ -6,23 +6,13 @@ import "strings"
 // several failures is reported first.
 type Kind string
 
-// The kinds of checks. A check whose suite declares no kind is a safety check.
+// The kinds of checks. A check that has only a name is a safety check.
 const (
 	Safety   Kind = "safety"   // something wrong has happened
 	Liveness Kind = "liveness" // something has not happened in time
 	Cost     Kind = "cost"     // the work was done, but with too many messages or too slowly
 	Space    Kind = "space"    // the stored data is too large
 	Setup    Kind = "setup"    // the run itself is invalid, so it says little about the code
-
-	// Scripted is not the kind of any check. It is used only as a key in sim.Kinds, a map from
-	// kinds to names of checks. The checks listed under this key hold only if every step of the
-	// scenario goes as planned. Their failures are therefore ignored when the user adds faults
-	// with -lab.inject. In that list, the name "" stands for all checks that the scenario or its
-	// clients make directly.
-	//
-	// The key Safety has the opposite effect in that map. A check listed under Safety fails the
-	// run even when the user adds faults, regardless of the check's own kind.
-	Scripted Kind = "scripted"
 )
 
 // A Failure describes a failed check, and what is known about its cause.

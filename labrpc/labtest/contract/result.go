@@ -50,12 +50,9 @@ type Result struct {
 	// Replayed is the English report of a saved run that was repeated with -lab.replay. It is set
 	// even if the run passed.
 	Replayed string `json:"replayed,omitempty"`
-	// Unabridged is the same report as Replayed, but with the run's complete timeline. It is empty
-	// if the timeline in Replayed is already complete.
-	Unabridged string `json:"unabridged,omitempty"`
 	// Report is the structured form of Failure or Replayed. Earlier releases do not write it.
 	Report *Report `json:"report,omitempty"`
-	// WholeStory is the structured form of the complete timeline in Unabridged.
+	// WholeStory is the complete timeline of a replayed run, if the one in Report is abridged.
 	WholeStory []Line `json:"whole_story,omitempty"`
 	// LeadUp holds the last events before the failure, if Report has no timeline.
 	LeadUp []Line `json:"lead_up,omitempty"`

@@ -73,7 +73,7 @@ func TestACaseHasTheDigestOfItsOwnRun(t *testing.T) {
 		config := sim.Config{Limit: time.Hour, Patience: time.Minute, Course: true, Plan: &c.Plan}
 		return sim.Run(t, config, func(w *sim.World) {
 			w.AtLeast("late", 1)
-			w.ViolateBeyond("rule", "", "the run goes on")
+			w.FailBeyond(sim.Check{Name: "rule"}, "the run goes on")
 			w.Sleep(100 * time.Millisecond)
 			w.Logf("later")
 			w.Count("late")

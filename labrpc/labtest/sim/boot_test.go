@@ -19,5 +19,5 @@ func TestViolationNamesLoopInBoot(t *testing.T) {
 			w.Violate("it starts", "", "It has not.")
 		})
 	require.Regexp(t, `\nThe process server.1 is still starting, in sim.TestViolationNames\S+ `+
-		`\(\S+/boot_test.go:15\)`, o.Violation.Text)
+		`\(\S+/boot_test.go:15\)`, o.Violation.Failure.What.String())
 }

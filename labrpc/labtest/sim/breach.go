@@ -13,10 +13,7 @@ import (
 // the server and what the server was doing, so that the report can quote the responsible source
 // lines.
 type Breach struct {
-	Check string // the name of the failed check
-	Paper string // the section of a paper that states the rule, or ""
-	Text  string // what was observed, in English
-
+	What contract.Message // what was observed
 	// Finding names the specific misbehavior (a [contract.Fact]), such as "voted-twice". It may be
 	// empty.
 	Finding string
@@ -44,31 +41,17 @@ type Breach struct {
 	// Until, if not zero, excludes later writes when that last write is looked up for Item.
 	Until time.Duration
 
-	// Code is the text to quote, if the suite has already selected the source lines.
-	Code string
-
-	// What is the translatable form of Text. If it is not empty, Text is ignored.
-	What contract.Message
-	// Quotes is the structured form of Code. If it is not nil, Code is ignored.
+	// Quotes, if not nil, are the lines to quote, which the suite has selected itself.
 	Quotes []contract.Quote
 }
 
-// Breach is like [World.FailWith], but identifies the check by b.Check and b.Paper.
-func (w *World) Breach(b Breach) { w.FailWith(checkNamed(b.Check, b.Paper), b) }
-
 // FailWith reports that check has failed as b describes. Normally this ends the run. If the run
 // reproduces one of the course's tests and b.Course is false, the run continues, and the failure
-// is reported at the end. FailWith ignores b.Check and b.Paper.
+// is reported at the end.
 //
 // Source lines can be found only in a traced run of code instrumented by the lab command. A traced
 // run also records b.Finding in the trace.
 func (w *World) FailWith(check Check, b Breach) {
-	if b.What.IsZero() {
-		b.What = contract.Verbatim(b.Text)
-	}
-	if b.Quotes == nil && b.Code != "" {
-		b.Quotes = []contract.Quote{{Heading: contract.Verbatim(b.Code)}}
-	}
 	if b.Finding != "" && w.Traced() {
 		w.Record(Event{Kind: trace.Shown, Node: b.Server, Text: trace.Found + b.Finding,
 			State: b.What.String(), Words: &b.What, Finding: b.Finding})

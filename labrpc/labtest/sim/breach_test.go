@@ -14,8 +14,8 @@ func TestCheckBeyondTheCourseWaitsForTheVerdict(t *testing.T) {
 		c := Config{Limit: time.Minute, Patience: time.Minute, Course: course}
 		return Run(t, c, func(w *World) {
 			w.Sleep(time.Second)
-			w.ViolateBeyond("first", "", "text")
-			w.ViolateBeyond("second", "", "text")
+			w.FailBeyond(Check{Name: "first"}, "text")
+			w.FailBeyond(Check{Name: "second"}, "text")
 			w.Sleep(time.Second)
 			w.Require(!failsCourse, "the course's", "", "text")
 		})

@@ -38,7 +38,7 @@ type Check struct {
 	UnderAnyFaults bool
 
 	// Act identifies the action whose source lines a failure report quotes. If Act is nil, the
-	// report uses the default that the suite passed to [World.DeclareActs].
+	// report uses the default that the suite passed to [World.DeclareAct].
 	Act *Act
 }
 
@@ -46,6 +46,18 @@ type Check struct {
 // special case of the property.
 func (c Check) Citing(paper string) Check {
 	c.Paper = paper
+	return c
+}
+
+// Quoting returns a copy of the check with another [Act].
+func (c Check) Quoting(act Act) Check {
+	c.Act = &act
+	return c
+}
+
+// AsScripted returns a copy of the check that is [Check.Scripted].
+func (c Check) AsScripted() Check {
+	c.Scripted = true
 	return c
 }
 
@@ -73,10 +85,6 @@ type Act struct {
 	// the report quotes no writes to other fields.
 	Save bool
 }
-
-// Kinds lists names of checks by their kind. It classifies the checks that are reported by name,
-// as with [World.Violate].
-type Kinds map[contract.Kind][]string
 
 // A CheckSet holds the checks that one package can report. It is filled while the package is
 // initialized, and only read afterwards.
@@ -151,24 +159,4 @@ func (s *CheckSet) Lookup(name string) (Check, bool) {
 		}
 	}
 	return Check{}, false
-}
-
-// Kinds returns the names of the set's checks by kind. A suite passes the result in
-// [Config.Kinds], so that a check is classified the same way when a scenario reports it by name.
-// Safety is the default kind and need not be declared. The entry for Safety therefore lists only
-// the checks with [Check.UnderAnyFaults].
-func (s *CheckSet) Kinds() Kinds {
-	kinds := Kinds{}
-	for _, c := range s.List {
-		if c.Kind != contract.Safety {
-			kinds[c.Kind] = append(kinds[c.Kind], c.Name)
-		}
-		if c.Scripted {
-			kinds[contract.Scripted] = append(kinds[contract.Scripted], c.Name)
-		}
-		if c.UnderAnyFaults {
-			kinds[contract.Safety] = append(kinds[contract.Safety], c.Name)
-		}
-	}
-	return kinds
 }

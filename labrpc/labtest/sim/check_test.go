@@ -18,18 +18,20 @@ func TestAFailureHasTheClassAndPaperOfItsCheck(t *testing.T) {
 	misspelt := func(w *World) {
 		w.FailCheck(Check{Name: "fast", Kind: "cots", Paper: "§1"}, "slow")
 	}
+	redeclared := func(w *World) {
+		w.Redeclare(Check{Name: "fast", Kind: contract.Space})
+		byValue(w)
+	}
 	for name, tc := range map[string]struct {
-		kinds Kinds
-		fail  func(*World)
-		want  contract.Kind
+		fail func(*World)
+		want contract.Kind
 	}{
-		"unknown kind":            {nil, misspelt, contract.Safety},
-		"by value":                {nil, byValue, contract.Cost},
-		"by value, overridden":    {Kinds{contract.Space: {"fast"}}, byValue, contract.Space},
-		"by name, in its suite":   {set.Kinds(), byName, contract.Cost},
-		"by name, in other suite": {nil, byName, contract.Safety},
+		"unknown kind": {misspelt, contract.Safety},
+		"by value":     {byValue, contract.Cost},
+		"redeclared":   {redeclared, contract.Space},
+		"by name":      {byName, contract.Safety},
 	} {
-		failure := Run(t, Config{Kinds: tc.kinds}, tc.fail).Violation.Failure
+		failure := Run(t, Config{}, tc.fail).Violation.Failure
 		require.Equal(t, "fast", failure.Check, name)
 		require.Equal(t, "§1", failure.Paper, name)
 		require.Equal(t, tc.want, failure.Kind, name)
@@ -43,9 +45,9 @@ func TestACheckSaysWhetherItCountsUnderAddedFaults(t *testing.T) {
 		Check{Name: "cost", Kind: contract.Cost},
 		Check{Name: "cost under any faults", Kind: contract.Cost, UnderAnyFaults: true},
 	)
-	counted := func(kinds Kinds, fail func(*World, Check)) (names []string) {
+	counted := func(fail func(*World, Check)) (names []string) {
 		for _, check := range set.List {
-			config := Config{Kinds: kinds, Added: fault.Added{Crash: time.Second}}
+			config := Config{Added: fault.Added{Crash: time.Second}}
 			outcome := Run(t, config, func(w *World) {
 				w.AddMachine("a", func(*Process) func() { return func() {} }).Start()
 				w.Sleep(3 * time.Second)
@@ -58,9 +60,11 @@ func TestACheckSaysWhetherItCountsUnderAddedFaults(t *testing.T) {
 		return names
 	}
 	want := []string{"safety", "cost under any faults"}
-	require.Equal(t, want, counted(nil, func(w *World, c Check) { w.FailCheck(c, "no") }))
-	require.Equal(t, want,
-		counted(set.Kinds(), func(w *World, c Check) { w.Violate(c.Name, "", "no") }))
+	require.Equal(t, want, counted(func(w *World, c Check) { w.FailCheck(c, "no") }))
+	require.Equal(t, want, counted(func(w *World, c Check) {
+		w.Redeclare(c)
+		w.Violate(c.Name, "", "no")
+	}))
 }
 
 func TestACheckSetRefusesBadDeclarations(t *testing.T) {
@@ -71,7 +75,7 @@ func TestACheckSetRefusesBadDeclarations(t *testing.T) {
 		"twice":    CheckLiveness,
 		"no name":  {Kind: contract.Safety},
 		"no kind":  {Name: "a"},
-		"no class": {Name: "a", Kind: contract.Scripted},
+		"no class": {Name: "a", Kind: "scripted"},
 	} {
 		require.Panics(t, func() { set.Add(check) }, name)
 	}

@@ -11,8 +11,8 @@ import (
 
 // A checker is the part of a [World] that classifies failed checks and keeps the first one.
 type checker struct {
-	declared []Kinds    // the arguments of [World.Declare], in order
-	failure  *Violation // the failure that ended the run, or nil
+	redeclared []Check    // the arguments of [World.Redeclare]
+	failure    *Violation // the failure that ended the run, or nil
 
 	histories   []*History          // checked for linearizability after the run
 	finalChecks []func() *Violation // called after the run
@@ -24,37 +24,24 @@ type checker struct {
 	overlooked map[string]bool
 }
 
-// Declare sets the kinds of the named checks for this run. Without it, a check reported by name is
-// a safety check. Declare also overrides the kind of a [Check] value. Two keys leave the kind
-// unchanged and set a flag instead: [contract.Safety] sets [Check.UnderAnyFaults], and
-// [contract.Scripted] sets [Check.Scripted]. Call Declare before any of the checks can fail.
-func (w *World) Declare(kinds Kinds) {
+// Redeclare replaces the declaration of a check in this run, as for a suite to which a shared
+// check means something else. Only its citation stays. Call Redeclare before the check can fail.
+func (w *World) Redeclare(check Check) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.checker.declared = append(w.checker.declared, kinds)
+	w.checker.redeclared = append(w.checker.redeclared, check)
 }
 
-// classify returns a copy of check with the kind and flags that [World.Declare] gave it. If
-// several calls declared a kind for the check, the first call wins.
+// classify returns check as it is declared in this run.
 func (c *checker) classify(check Check) Check {
+	for _, other := range c.redeclared {
+		if other.Name == check.Name {
+			check = other.Citing(check.Paper)
+		}
+	}
 	if !slices.Contains(validKinds, check.Kind) {
 		// The check has bypassed [CheckSet.Add]. A misspelt kind must not excuse its failures.
 		check.Kind = contract.Safety
-	}
-	for _, kinds := range slices.Backward(c.declared) {
-		for kind, names := range kinds {
-			if !slices.Contains(names, check.Name) {
-				continue
-			}
-			switch kind {
-			case contract.Scripted:
-				check.Scripted = true
-			case contract.Safety:
-				check.UnderAnyFaults = true
-			default:
-				check.Kind = kind
-			}
-		}
 	}
 	return check
 }

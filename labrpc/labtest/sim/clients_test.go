@@ -147,8 +147,8 @@ func TestProcessThatNeverGivesUp(t *testing.T) {
 			require.Empty(t, res.Frozen)
 			require.Equal(t, 3*time.Second, w.ending.at.Truncate(time.Second))
 			require.ErrorContains(t, res.Violation, "nothing is left running")
-			require.Regexp(t, `process"?: "?a\.1`, res.Violation.Text)
-			require.Regexp(t, `process"?: "?a\.2`, res.Violation.Text)
+			require.Regexp(t, `process"?: "?a\.1`, res.Violation.Failure.What.String())
+			require.Regexp(t, `process"?: "?a\.2`, res.Violation.Failure.What.String())
 		})
 	}
 }

@@ -49,8 +49,6 @@ type Config struct {
 	// Unwritten lists the parts of the lab that are not implemented yet. Scenarios skip the steps
 	// that need these parts.
 	Unwritten []contract.Part
-	// Kinds assigns a kind, such as liveness, to the names of checks. The default kind is safety.
-	Kinds Kinds
 
 	Faults fault.Schedule // replaces the faults that the scenario injects, unless nil
 	Plan   *Plan          // replaces the scenario's faults, sizes and length, unless nil

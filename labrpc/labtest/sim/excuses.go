@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"regexp"
 	"runtime/debug"
 	"strings"
 
@@ -39,14 +38,8 @@ func (w *World) isExcused(check Check, b Breach) bool {
 	case check.Scripted: // The check relies on each step of the script going as planned.
 		return true
 	}
-	// A suite can mark all checks of its script as Scripted at once, by declaring the name "".
-	allAreScripted := w.classify(Check{Name: ""}).Scripted
-	return w.inScript() && (allAreScripted || check.Name == CheckAssertion.Name)
+	return w.inScript() && check.Name == CheckAssertion.Name
 }
-
-// suiteFunctionPattern matches the names of functions in this package, and in test packages such
-// as rafttest or raft_test.
-var suiteFunctionPattern = regexp.MustCompile(`^6\.824/labrpc/labtest/sim\.|test\.[^/]*$`)
 
 // isPanicOfSuite reports whether the stack of the calling goroutine, which is panicking, contains
 // no code under test. A scenario may panic like this when it uses a server that an added fault has
@@ -54,8 +47,11 @@ var suiteFunctionPattern = regexp.MustCompile(`^6\.824/labrpc/labtest/sim\.|test
 func isPanicOfSuite() bool {
 	lines := strings.Split(string(debug.Stack()), "\n")
 	for i := range len(lines) - 1 {
-		if f, ok := traceback.Parse(lines[i], lines[i+1]); ok && !f.InDependency() &&
-			!suiteFunctionPattern.MatchString(f.Function) {
+		f, ok := traceback.Parse(lines[i], lines[i+1])
+		// This package is on every such stack. A panic in the rest of the harness is not excused.
+		isBelowSim := f.Owner() == traceback.Harness &&
+			!strings.Contains(f.Function, "labtest/sim.")
+		if ok && (f.Owner() == traceback.Code || isBelowSim) {
 			return false
 		}
 	}

@@ -10,9 +10,8 @@ import (
 	"6.824/labrpc/labtest/internal/quote"
 )
 
-// This file has the methods with which a scenario reports a failed check. Each method that takes a
-// [Check] has a variant that takes a name and a citation instead, for tests that declare no
-// checks.
+// This file has the methods with which a scenario reports a failed check. [World.Violate] and
+// [World.Require] take a name and a citation in place of a [Check], for tests that declare none.
 
 // FailCheck reports that a check does not hold. format and args say what was observed.
 //
@@ -47,25 +46,15 @@ func (w *World) Ensure(ok bool, check Check, format string, args ...any) {
 }
 
 // Violate is like [World.FailCheck], but takes the check's name and a citation of the paper that
-// states it. The check is a safety check, unless [World.Declare] says otherwise.
+// states it. The check is a safety check.
 func (w *World) Violate(check, paper, format string, args ...any) {
 	w.FailCheck(checkNamed(check, paper), format, args...)
 }
 
-// ViolateBeyond is like [World.FailBeyond], but takes the check's name and citation.
-func (w *World) ViolateBeyond(check, paper, format string, args ...any) {
-	w.FailBeyond(checkNamed(check, paper), format, args...)
-}
-
-// Abort is like [World.FailAndExit], but takes the check's name and citation.
-func (w *World) Abort(check, paper, format string, args ...any) {
-	w.FailAndExit(checkNamed(check, paper), format, args...)
-}
-
-// Require calls [World.Abort] unless ok is true.
+// Require is like [World.Ensure], but takes the check's name and citation.
 func (w *World) Require(ok bool, check, paper, format string, args ...any) {
 	if !ok {
-		w.Abort(check, paper, format, args...)
+		w.FailAndExit(checkNamed(check, paper), format, args...)
 	}
 }
 

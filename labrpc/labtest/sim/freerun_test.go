@@ -18,7 +18,8 @@ func TestFreeRunJudgesOnlySafety(t *testing.T) {
 		return v.Check
 	}
 	require.Equal(t, sim.NotVacuous, failedCheck(func(w *sim.World) { w.Sleep(time.Hour) }))
-	require.Equal(t, "a rule", failedCheck(func(w *sim.World) { w.Abort("a rule", "", "broke") }))
+	require.Equal(t, "a rule",
+		failedCheck(func(w *sim.World) { w.Violate("a rule", "", "broke") }))
 
 	// A stale read is wrong even if it begins in the instant in which the write has returned.
 	require.Equal(t, "linearizability", failedCheck(func(w *sim.World) {

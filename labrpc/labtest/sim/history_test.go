@@ -245,7 +245,7 @@ func TestFailureShowsWhereItGoesWrong(t *testing.T) {
 		h.Invoke(8, regOp{2, 1000})
 	})
 	require.NotNil(t, v)
-	text := v.Text
+	text := v.Failure.What.String()
 	require.Contains(t, text, "in 42 of their 122 operations")
 	_, until, ok := strings.Cut(text, "All is well until this returns:\n")
 	require.True(t, ok, text)
@@ -303,8 +303,8 @@ func TestFailureIsNotForeseen(t *testing.T) {
 	}
 	v := historyOf(t, foreseen, scenario)
 	require.NotNil(t, v)
-	_, until, _ := strings.Cut(v.Text, "All is well until this returns:\n")
-	require.Contains(t, strings.SplitN(until, "\n", 2)[0], "get(1) → 21", v.Text)
+	_, until, _ := strings.Cut(v.Failure.What.String(), "All is well until this returns:\n")
+	require.Contains(t, strings.SplitN(until, "\n", 2)[0], "get(1) → 21", v.Failure.What.String())
 
 	var h *History
 	runOnce(t, func(w *World) { h = NewHistory(w, foreseen); scenario(w, h) })

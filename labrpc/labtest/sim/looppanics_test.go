@@ -91,7 +91,7 @@ func TestUnrecoveredPanicOfALoopFailsTheRun(t *testing.T) {
 			require.NotNil(t, res.Violation)
 			require.Equal(t, NoPanic, res.Violation.Check)
 			require.Regexp(t, `panicked: assignment to entry in nil map\n.*\(\*Fragile\).Break\(`,
-				res.Violation.Text)
+				res.Violation.Failure.What.String())
 			require.Less(t, res.Ended, time.Second)
 		})
 	}

@@ -99,8 +99,8 @@ func TestPanicsAreViolations(t *testing.T) {
 			require.NotNil(t, res.Violation)
 			require.Equal(t, "no panic", res.Violation.Check)
 			text := c.where + " panicked: assignment to entry in nil map\n"
-			require.Contains(t, res.Violation.Text, text)
-			require.Contains(t, res.Violation.Text, "sim.(*Fragile).Break(")
+			require.Contains(t, res.Violation.Failure.What.String(), text)
+			require.Contains(t, res.Violation.Failure.What.String(), "sim.(*Fragile).Break(")
 			require.Less(t, time.Duration(res.Ended), time.Second)
 			require.Empty(t, res.Frozen)
 		})

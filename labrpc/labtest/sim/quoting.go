@@ -14,45 +14,22 @@ import (
 // A quoter is the part of a [World] that holds the suite's hints for package quote, which selects
 // the source lines that a failure report shows.
 type quoter struct {
-	acts      []map[string]Act                          // the actions to quote, by check name
+	act       Act                                       // for checks that have none
 	routine   []func(request, reply *labrpc.Event) bool // each recognizes RPCs like heartbeats
 	shards    quote.Shards                              // keys' shards, and shards' owners
 	backlogs  []func(server string) contract.Message    // each lists uncommitted log entries
 	onlyWaits bool                                      // whether to quote only blocked code
 }
 
-// DeclareActs overrides [Check.Act] for the named checks. An [Act] identifies the action of the
-// code under test, such as a channel send, that a failure report quotes. The entry for "" is the
-// default for checks without an Act.
-func (w *World) DeclareActs(acts map[string]Act) {
+// DeclareAct sets the [Act] of those checks that have none.
+func (w *World) DeclareAct(act Act) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.quoter.acts = append(w.quoter.acts, acts)
+	w.quoter.act = act
 }
 
-// actOf returns the [Act] of check in this run. In order of preference, that is the one set by
-// [World.DeclareActs], check.Act, or the default.
-func (q *quoter) actOf(check Check) Act {
-	if act, ok := q.declaredAct(check.Name); ok {
-		return act
-	}
-	if check.Act != nil {
-		return *check.Act
-	}
-	act, _ := q.declaredAct("")
-	return act
-}
-
-// declaredAct looks up a check's name in the arguments of [World.DeclareActs]. The earliest call
-// wins.
-func (q *quoter) declaredAct(name string) (Act, bool) {
-	for _, acts := range q.acts {
-		if act, ok := acts[name]; ok {
-			return act, true
-		}
-	}
-	return Act{}, false
-}
+// actOf returns the [Act] of check in this run.
+func (q *quoter) actOf(check Check) Act { return *cmp.Or(check.Act, &q.act) }
 
 // DeclareRoutine identifies the RPCs that a healthy system repeats forever, such as heartbeats. A
 // report on a lack of progress does not quote them. isRoutine must not call the world's methods.
@@ -63,12 +40,14 @@ func (w *World) DeclareRoutine(isRoutine func(request, reply *labrpc.Event) bool
 }
 
 // DeclareShards lets the report on a failed operation show how the shard of the operation's key
-// moved between replica groups. shardOf maps a key to its shard. Call assign for each new
-// configuration, with its number and the group that owns each shard.
-func (w *World) DeclareShards(shardOf func(key string) int) (assign func(num int, groups []int)) {
+// moved between replica groups. A group's name is prefix and its number, and shardOf maps a key to
+// its shard. Call assign for each new configuration, with its number and the owner of each shard.
+func (w *World) DeclareShards(prefix string, shardOf func(key string) int) (
+	assign func(num int, groups []int),
+) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.quoter.shards = quote.Shards{ShardOfKey: shardOf, Configs: map[int][]int{}}
+	w.quoter.shards = quote.Shards{Prefix: prefix, ShardOfKey: shardOf, Configs: map[int][]int{}}
 	return func(num int, groups []int) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -154,10 +133,10 @@ func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 // branches of such code say little about a failure. Call it before any machine starts.
 func (w *World) QuoteOnlyWaits() { w.quoter.onlyWaits = true }
 
-// addLocksAndStalls adds the relevant lock waits and goroutine delays to v, and then fills in the
-// English texts of v.
+// addLocksAndStalls adds the relevant lock waits and goroutine delays to v, and so completes its
+// failure.
 func (w *World) addLocksAndStalls(v *Violation) {
-	defer v.syncWithFailure()
+	v.fillFailure()
 	director := w.sched.director
 	if director == nil {
 		return

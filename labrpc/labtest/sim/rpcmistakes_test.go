@@ -17,9 +17,9 @@ func TestFailureNamesMistakes(t *testing.T) {
 		}
 		w.Violate("somebody shouts", "", "nobody does")
 	})
-	require.Len(t, res.Violation.Mistakes, 2)
-	require.Contains(t, res.Violation.Mistakes[0], "Echo.Shout: no such method")
-	require.Contains(t, res.Violation.Mistakes[1], "Echo.Say: wrong type: the reply must be")
+	require.Len(t, res.Violation.Failure.Errors, 2)
+	require.Contains(t, res.Violation.Failure.Errors[0], "Echo.Shout: no such method")
+	require.Contains(t, res.Violation.Failure.Errors[1], "Echo.Say: wrong type: the reply must be")
 }
 
 // A call that fails is a lost message, and can't be why an answer is wrong.
@@ -29,7 +29,7 @@ func TestFailureOmitsHarmlessMistakes(t *testing.T) {
 		require.False(w, w.Dial("client", "echo/0").Call("Echo.Shout", &EchoArgs{}, &EchoReply{}))
 		w.Violate("linearizability", "", "no order fits")
 	})
-	require.Empty(t, res.Violation.Mistakes)
+	require.Empty(t, res.Violation.Failure.Errors)
 }
 
 type Mirror struct {
@@ -49,10 +49,10 @@ func TestAReusedReplyIsAMistakeOnlyIfAnOldValueSurvives(t *testing.T) {
 			w.Violate("linearizability", "", "no order fits")
 		})
 		if kept == "" {
-			require.Empty(t, res.Violation.Mistakes)
+			require.Empty(t, res.Violation.Failure.Errors)
 		} else {
-			require.Len(t, res.Violation.Mistakes, 1)
-			require.Contains(t, res.Violation.Mistakes[0], kept+" has kept an old value")
+			require.Len(t, res.Violation.Failure.Errors, 1)
+			require.Contains(t, res.Violation.Failure.Errors[0], kept+" has kept an old value")
 		}
 	}
 }

@@ -57,7 +57,7 @@ func (w *World) possibleDeadlock() *Violation {
 	v.Failure.Code, v.Failure.Nodes = []contract.Quote{e.Quote}, []string{e.Quote.Node}
 	v.At = w.ending.at
 	v.Seq = w.rec.seq - 1
-	v.syncWithFailure()
+	v.fillFailure()
 	return v
 }
 

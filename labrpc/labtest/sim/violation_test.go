@@ -56,6 +56,6 @@ func TestTimesAreRoundedUnlessTheyWouldBeEqual(t *testing.T) {
 	for took, want := range map[time.Duration]string{23219976382: "23.2s", 1234567: "1.23ms",
 		time.Second + time.Microsecond: "1.000001s", time.Hour + 1400*time.Millisecond: "1h0m1s"} {
 		o, _ := runOnce(t, func(w *World) { w.Violate("c", "", "%v, not %v", took, time.Second) })
-		require.Equal(t, want+", not 1s", o.Violation.Text)
+		require.Equal(t, want+", not 1s", o.Violation.Failure.What.String())
 	}
 }

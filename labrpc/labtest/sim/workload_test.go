@@ -54,6 +54,6 @@ func TestPlayClientsRefusesInvalidOperations(t *testing.T) {
 		play("admin", "add", "7"), play("client/3", "sub", "7"), play("client/3", "add", `"x"`),
 	} {
 		require.NotNil(t, o.Violation)
-		require.Contains(t, o.Violation.Text, "add, with a number")
+		require.Contains(t, o.Violation.Failure.What.String(), "add, with a number")
 	}
 }

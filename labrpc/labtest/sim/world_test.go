@@ -128,7 +128,8 @@ func TestPanicAndTimeLimitAreViolations(t *testing.T) {
 	require.ErrorContains(t, res.Violation, "oh no")
 	res, _ = runOnce(t, func(w *World) { <-make(chan int) })
 	require.ErrorContains(t, res.Violation, "time limit")
-	require.Regexp(t, `"the scenario" is in .*world_test\.go:\d+`, res.Violation.Text)
+	require.Regexp(t, `"the scenario" is in .*world_test\.go:\d+`,
+		res.Violation.Failure.What.String())
 }
 
 func TestOneWayMessageWithoutHandlerIsAViolation(t *testing.T) {
@@ -207,7 +208,7 @@ func TestSleepersOfOneName(t *testing.T) {
 	requireOK(t, res)
 	res, _ = runOnce(t, sleep(1, "a", "b"))
 	require.NotNil(t, res.Violation)
-	require.Contains(t, res.Violation.Text, `Two goroutines sleep as "client"`)
+	require.Contains(t, res.Violation.Failure.What.String(), `Two goroutines sleep as "client"`)
 }
 
 func TestStreamsAreNamed(t *testing.T) {

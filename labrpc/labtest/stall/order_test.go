@@ -288,7 +288,7 @@ func TestPossibleDeadlocks(t *testing.T) {
 			}
 			require.NotNil(t, v)
 			require.Equal(t, sim.NoPossibleDeadlock, v.Check)
-			require.Equal(t, c.lines, linesOf(v.Text), v.Text)
+			require.Equal(t, c.lines, linesOf(v.Failure.What.String()), v.Failure.What.String())
 		})
 	}
 }

@@ -110,7 +110,7 @@ func TestShrunkToTheStallThatMatters(t *testing.T) {
 	small := shrink.Shrink(&shrink.Failure{Outcome: with(nil), Budget: time.Hour,
 		Run: func(c *shrink.Case) *sim.Outcome { return with(&c.Plan) }})
 	require.Len(t, small.Case.Faults, 1)
-	report := with(&small.Case.Plan).Violation.Stalls
+	report := with(&small.Case.Plan).Violation.Failure.Stalls.String()
 	require.Contains(t, report, "s stalled between Unlock (a.go:3) and Lock (a.go:4)")
 	require.Contains(t, report, "meanwhile it handled Add of term 4")
 	require.Contains(t, report, "a.go:3  read\n  a.go:4  write")
@@ -143,11 +143,11 @@ func TestDeadlockIsACycle(t *testing.T) {
 		func() { lock(&b, 20); time.Sleep(ms); lock(&a, 21) })
 	require.Equal(t, sim.NoDeadlock, v.Check)
 	require.Regexp(t, `(?s)goroutine 1 holds.*a.go:10.*for goroutine 2.*a.go:11.*`+
-		`goroutine 2 holds.*a.go:20.*for goroutine 1.*a.go:21`, v.Text)
+		`goroutine 2 holds.*a.go:20.*for goroutine 1.*a.go:21`, v.Failure.What.String())
 	require.Equal(t, []string{"s"}, v.Failure.Nodes)
 	require.Len(t, v.Failure.Code[0].Lines, 4)
 	require.Equal(t, "f", v.Failure.Code[0].Lines[0].Func)
-	require.Empty(t, v.Code, "the report shows the lines twice")
+	require.Empty(t, v.Failure.CodeIn(nil), "the report shows the lines twice")
 }
 
 func TestSendThatBlocksUnderAWantedLockIsADeadlock(t *testing.T) {
@@ -163,7 +163,8 @@ func TestSendThatBlocksUnderAWantedLockIsADeadlock(t *testing.T) {
 			func() { time.Sleep(ms); lock(&mu, 20) })
 		require.Equal(t, want, v.Check)
 		if want == sim.NoDeadlock {
-			require.Regexp(t, `(?s)a.go:10.*nobody has received.*a.go:11.*waits.*a.go:20`, v.Text)
+			require.Regexp(t, `(?s)a.go:10.*nobody has received.*a.go:11.*waits.*a.go:20`,
+				v.Failure.What.String())
 		}
 	}
 }
@@ -281,7 +282,7 @@ func TestReaderBehindAWriterWaitsForItself(t *testing.T) {
 	v := onMachine(t, sim.Config{Stalls: sim.LongStalls},
 		func() { lock(rw.RLocker(), 10); lock(rw.RLocker(), 11) },
 		func() { time.Sleep(ms / 2); lock(&rw, 20) })
-	require.Contains(t, v.Text, "waits for itself")
+	require.Contains(t, v.Failure.What.String(), "waits for itself")
 }
 
 func TestLockThatIsHandedOverIsNoDeadlock(t *testing.T) {
@@ -293,7 +294,7 @@ func TestLockThatIsHandedOverIsNoDeadlock(t *testing.T) {
 		}
 	})
 	require.Equal(t, "the end", v.Check)
-	require.Empty(t, v.Locks)
+	require.Empty(t, v.Failure.Locks.String())
 }
 
 func TestTracedRunSaysWhereTheHolderIs(t *testing.T) {
@@ -306,9 +307,10 @@ func TestTracedRunSaysWhereTheHolderIs(t *testing.T) {
 			func() { lock(&mu, 10); stall.At(send); select {} },
 			func() { time.Sleep(ms); lock(&mu, 20) })
 		require.Equal(t, "the end", v.Check)
-		require.Regexp(t, `(?s)s has waited.*a.go:20.*took it.*a.go:10.*a.go:11  ch <- m`, v.Locks)
+		require.Regexp(t, `(?s)s has waited.*a.go:20.*took it.*a.go:10.*a.go:11  ch <- m`,
+			v.Failure.Locks.String())
 		require.Equal(t, first, v.Failure.Code[0].Lines[0].Line)
-		require.Empty(t, v.Code, "the report shows the lines twice")
+		require.Empty(t, v.Failure.CodeIn(nil), "the report shows the lines twice")
 	}
 }
 
@@ -320,7 +322,8 @@ func TestPanicOfAGoroutineIsAViolation(t *testing.T) {
 	for _, mode := range modes {
 		v := onMachine(t, sim.Config{Stalls: mode}, func() { panic("index out of range") })
 		require.Equal(t, sim.NoPanic, v.Check)
-		require.Contains(t, v.Text, "a goroutine of s panicked: index out of range")
+		require.Contains(t, v.Failure.What.String(),
+			"a goroutine of s panicked: index out of range")
 		require.Equal(t, []string{"s"}, v.Failure.Nodes)
 	}
 }
@@ -356,14 +359,13 @@ func TestALackOfProgressBlamesTheNodeThatIsStuck(t *testing.T) {
 	for kind, want := range map[contract.Kind]string{contract.Liveness: "s", contract.Safety: "t"} {
 		v := run(t, sim.Config{Shown: func(sim.Event) {}}, func(w *sim.World) {
 			var mu sync.Mutex
-			w.Declare(sim.Kinds{kind: {"the end"}})
 			w.AddMachine("s", func(*sim.Process) func() {
 				go stall.Go(site("go", "go", 1), func() { lock(&mu, 10); select {} })()
 				go stall.Go(site("go", "go", 2), func() { time.Sleep(ms); lock(&mu, 20) })()
 				return nil
 			}).Start()
 			w.Sleep(10 * time.Second)
-			w.Breach(sim.Breach{Check: "the end", Server: "t"})
+			w.FailWith(sim.Check{Name: "the end", Kind: kind}, sim.Breach{Server: "t"})
 		}).Violation
 		require.Equal(t, []string{want}, v.Failure.Nodes, kind)
 	}

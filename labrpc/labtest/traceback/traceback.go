@@ -4,7 +4,6 @@ package traceback
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -39,27 +38,6 @@ func Parse(functionLine, positionLine string) (f Frame, ok bool) {
 		return Frame{Function: call[1], Args: call[2], Place: file[1]}, true
 	}
 	return Frame{}, false
-}
-
-// standardRoots lists the top-level packages of the standard library that tested code commonly
-// calls. It includes "panic", which tracebacks show without a package.
-var standardRoots = []string{
-	"bufio", "bytes", "container", "context", "crypto", "encoding", "errors", "fmt", "hash",
-	"internal", "io", "log", "maps", "math", "os", "panic", "reflect", "runtime", "slices", "sort",
-	"strconv", "strings", "sync", "syscall", "testing", "time", "unicode",
-}
-
-// moduleCacheDir matches the version in a directory of Go's module cache, such as "@v1.2.3/".
-var moduleCacheDir = regexp.MustCompile(`@v\d+\.\d+\.\d+[^/]*/`)
-
-// InDependency reports whether the call is in the standard library, or in a module that the go
-// command has downloaded or vendored.
-func (f Frame) InDependency() bool {
-	firstElement, _, _ := strings.Cut(f.Function, "/")
-	root, _, _ := strings.Cut(firstElement, ".")
-	return slices.Contains(standardRoots, root) ||
-		moduleCacheDir.MatchString(f.Place) ||
-		strings.Contains(f.Place, "/vendor/"+firstElement+"/")
 }
 
 // nameSuffix matches the suffixes that the compiler adds to a function's name for closures and

@@ -25,15 +25,23 @@ func TestParse(t *testing.T) {
 	}
 }
 
-func TestInDependency(t *testing.T) {
-	for call, want := range map[[2]string]bool{
-		{"log.Panicf", "/go/src/log/log.go:1"}:                           true,
-		{"go.uber.org/zap.f", "/mod/go.uber.org/zap@v1.14.0/sugar.go:1"}: true,
-		{"go.uber.org/zap.f", "/src/vendor/go.uber.org/zap/sugar.go:1"}:  true,
-		{"example.com/raft.f", "/home/ann@vu/vendor/raft/raft.go:1"}:     false,
-		{"logs.f", "/src/logs/logs.go:1"}:                                false,
+func TestOwner(t *testing.T) {
+	for call, want := range map[[2]string]Owner{
+		{"log.Panicf", "/go/src/log/log.go:1"}:                           Dependency,
+		{"go.uber.org/zap.f", "/mod/go.uber.org/zap@v1.14.0/sugar.go:1"}: Dependency,
+		{"go.uber.org/zap.f", "/src/vendor/go.uber.org/zap/sugar.go:1"}:  Dependency,
+		{"6.824/labrpc.(*ClientEnd).Call", "/labrpc/end.go:1"}:           Harness,
+		{"your.code/tester1.f", "/src/tester1/srv.go:1"}:                 Harness,
+		{"6.824/raft/rafttest/adapt.f", "/adapt/raft.go:1"}:              Harness,
+		{"6.5840/kvsrv1/srvtest.f", "/srvtest/suite.go:1"}:               Suite,
+		{"6.824/mr/mrtest/lab1.f", "/lab1/job.go:1"}:                     Suite,
+		{"6.824/labrpc_test.f", "/labrpc/end_test.go:1"}:                 Test,
+		{"example.com/queue_test.f", "/queue/queue_test.go:1"}:           Test,
+		{"6.824/pow/powtest/internal/tinyledger.f", "/tiny/node.go:1"}:   Code,
+		{"example.com/raft.f", "/home/ann@vu/vendor/raft/raft.go:1"}:     Code,
+		{"logs.f", "/src/logs/logs.go:1"}:                                Code,
 	} {
-		require.Equal(t, want, Frame{Function: call[0], Place: call[1]}.InDependency(), call)
+		require.Equal(t, want, Frame{Function: call[0], Place: call[1]}.Owner(), call)
 	}
 }
 
@@ -60,10 +68,10 @@ func TestEveryFrameOfARealStackIsParsed(t *testing.T) {
 		frame, ok = Parse(pair[0], pair[1])
 		require.True(t, ok, pair)
 		if strings.Contains(frame.Place, "traceback_test.go:") {
-			require.False(t, frame.InDependency(), pair)
+			require.Equal(t, Test, frame.Owner(), pair)
 			names = append(names, frame.Name())
 		}
 	}
 	require.Equal(t, []string{t.Name(), "each", t.Name()}, slices.Compact(names), stack)
-	require.True(t, frame.Creates && frame.InDependency(), "package testing starts a test")
+	require.True(t, frame.Creates && frame.Owner() == Dependency, "package testing starts a test")
 }

@@ -13,6 +13,7 @@ import (
 
 	"6.5840/kvsrv1/rpc"
 	kvtest "6.5840/kvtest1"
+
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
@@ -57,7 +58,6 @@ type seen struct {
 func New(w *sim.World, clerk func(client string) Clerk) *Clients {
 	c := &Clients{World: w, clerk: clerk, history: sim.NewHistory(w, Model),
 		seen: map[string]seen{}, keys: map[string]*certain{}, retried: map[string]string{}}
-	w.Declare(checks.Kinds())
 	if w.DetectsRaces() {
 		return c
 	}

@@ -14,7 +14,6 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
-	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/service"
 	"6.824/main/agreement/step"
 )
@@ -90,10 +89,6 @@ const AnySize = -1
 // Suite returns the common scenarios and the protocol's own for an implementation.
 func (p Protocol) Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite(p.Name, []labtest.Ability{labtest.Machines}, opts...)
-	s.Kinds = checks.Kinds()
-	for kind, names := range progress.Checks.Kinds() {
-		s.Kinds[kind] = append(s.Kinds[kind], names...)
-	}
 	s.Span = addedSpan
 	s.HasLeaders = p.Leader != nil
 	for _, sc := range slices.Concat(common(), p.quorumScenarios(), p.Scenarios) {

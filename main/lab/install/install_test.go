@@ -16,7 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/main/lab/internal/learn/handout"
+	"6.824/main/lab/internal/learn/skeleton"
 )
 
 var (
@@ -121,7 +121,7 @@ func TestInstall(t *testing.T) {
 		tryCommands(t, u)
 	})
 	t.Run("library", func(t *testing.T) { tryLibrary(t, u.offline(t, "bin")) })
-	for _, lab := range handout.Labs() {
+	for _, lab := range skeleton.Labs() {
 		if lab == "kvsrv" || *allHandouts {
 			t.Run("handout of "+lab, func(t *testing.T) { tryHandout(t, u, lab) })
 		}

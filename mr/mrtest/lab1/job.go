@@ -47,7 +47,7 @@ type job struct {
 	// These fields shadow the actor's methods, so that calling one does not compile. Checks must
 	// fail through [job.reportFailure], which explains the failure.
 	FailCheck, FailBeyond, FailAndExit, Ensure struct{}
-	Violate, ViolateBeyond, Abort, Require     struct{}
+	Violate, Require                           struct{}
 
 	setup
 	suite       *labtest.Suite
@@ -140,7 +140,6 @@ func newJob(w *sim.World, suite *labtest.Suite, code program, config setup) *job
 	j.jobIsOver = jobcheck.TimeJob(w,
 		func() (int, bool) { return j.logSnapshot().repeatedCalls(system.OpMap), true },
 		func() (int, bool) { return j.logSnapshot().repeatedCalls(system.OpReduce), true })
-	w.Declare(checks.Kinds())
 	w.QuoteOnlyWaits()
 
 	j.coordinator = j.addMachine("coordinator", coordinatorDir, j.coordinatorMain)

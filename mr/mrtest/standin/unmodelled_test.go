@@ -73,7 +73,7 @@ func TestWhatIsNotModelledEndsTheRun(t *testing.T) {
 			})
 		require.NotNil(t, o.Violation, want)
 		require.Equal(t, contract.Modelled, o.Violation.Check, want)
-		require.Regexp(t, `^\Q`+want+`\E.* is not simulated$`, o.Violation.Text)
+		require.Regexp(t, `^\Q`+want+`\E.* is not simulated$`, o.Violation.Failure.What.String())
 	}
 	simulate(t, 1, func(h host) { h.run("a", func() { putBox(h, true) }) })
 }

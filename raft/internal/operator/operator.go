@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
@@ -100,7 +99,7 @@ func New(w *sim.World, probe func(*sim.Actor), clusters ...Cluster) *Operator {
 		c.watchTraffic()
 		o.clusters = append(o.clusters, c)
 	}
-	w.Declare(sim.Kinds{contract.Scripted: {property.QuorumMakesProgress.Name}})
+	w.Redeclare(property.QuorumMakesProgress.AsScripted())
 	w.Permit(o.permits)
 	w.Go("repairs", o.repair)
 	w.Go("liveness", o.watchQuorum)

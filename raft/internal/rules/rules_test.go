@@ -246,8 +246,8 @@ func TestRules(t *testing.T) {
 				require.Nil(t, run(false), "origin %d", origin)
 				v := run(true)
 				require.NotNil(t, v, "origin %d", origin)
-				require.Equal(t, tc.rule.Name, v.Check, v.Text)
-				require.Contains(t, v.Text, tc.says)
+				require.Equal(t, tc.rule.Name, v.Check, v.Failure.What.String())
+				require.Contains(t, v.Failure.What.String(), tc.says)
 				declared := []string{""}
 				for _, fact := range tc.rule.Facts {
 					declared = append(declared, fact.Name)
@@ -476,7 +476,7 @@ func TestAnyNumbers(t *testing.T) {
 			}
 		})
 		if v := o.Violation; v != nil {
-			require.NotEqual(t, sim.NoPanic, v.Check, v.Text)
+			require.NotEqual(t, sim.NoPanic, v.Check, v.Failure.What.String())
 		}
 	}
 }

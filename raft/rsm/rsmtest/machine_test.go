@@ -23,8 +23,8 @@ func firstViolation(t *testing.T, scenario func(*sim.World)) string {
 		outcome := sim.Run(t, config, scenario)
 		require.Empty(t, outcome.Frozen)
 		if outcome.Violation != nil {
-			t.Log(outcome.Violation.Text)
-			return outcome.Violation.Text
+			t.Log(outcome.Violation.Failure.What.String())
+			return outcome.Violation.Failure.What.String()
 		}
 	}
 	return ""

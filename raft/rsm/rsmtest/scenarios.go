@@ -54,7 +54,7 @@ var (
 // Suite returns the suite of package rsm itself. It covers slow state machines, which the services
 // don't have.
 func Suite() *labtest.Suite {
-	s := &labtest.Suite{Name: "raft/rsm", Kinds: checks.Kinds(), Scenarios: []labtest.Scenario{
+	s := &labtest.Suite{Name: "raft/rsm", Scenarios: []labtest.Scenario{
 		{
 			Name: "TestSlowApply", Paper: "Raft extended, §5.2", Run: slowApply,
 			Doc: "a server whose service takes seconds to apply an operation still votes, " +

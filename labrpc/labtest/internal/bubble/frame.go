@@ -41,18 +41,12 @@ func parseFrames(stack string) []frame {
 	return frames
 }
 
-// harnessFunc matches the functions of the test harness: this module's simulator and Raft adapter,
-// and the course's packages labrpc and tester1, through which clients call their servers.
-var harnessFunc = regexp.MustCompile(`^6\.824/(labrpc|raft/rafttest/adapt)\b|/(labrpc|tester1)\.`)
-
-// isInfrastructure reports whether f is in the test harness, the standard library or a dependency,
-// as opposed to the code under test. The harness's own test files count as code under test.
-func (f frame) isInfrastructure() bool {
-	if harnessFunc.MatchString(f.function) {
-		return !strings.Contains(f.position, "_test.go:")
-	}
-	return traceback.Frame{Function: f.function, Place: f.position}.InDependency()
+func (f frame) owner() traceback.Owner {
+	return traceback.Frame{Function: f.function, Place: f.position}.Owner()
 }
+
+// isInfrastructure reports whether f is in the test harness, the standard library or a dependency.
+func (f frame) isInfrastructure() bool { return f.owner() <= traceback.Harness }
 
 // shortName returns the function's name without directories, such as "raft.(*Raft).Start".
 func (f frame) shortName() string { return f.function[strings.LastIndexByte(f.function, '/')+1:] }

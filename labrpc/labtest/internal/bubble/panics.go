@@ -1,9 +1,10 @@
 package bubble
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/traceback"
 )
 
 // TrimPanicStack trims a stack trace that was taken while recovering from a panic. It removes the
@@ -52,17 +53,13 @@ func framesOfPanic(stack string) ([]string, []frame) {
 	return lines[:end*linesPerFrame], frames[:end]
 }
 
-// suiteFunc matches the functions of this module's test suites, such as "6.824/kvraft/kvtest.Run".
-var suiteFunc = regexp.MustCompile(`^6\.(824|5840)/[\w/]*[a-z]test\.`)
-
 // endOfUserCalls returns the index of the first frame after start that belongs to the caller of
 // the code under test: the harness or a test suite. If the frame at start is itself in a suite,
 // the suite counts as code under test.
 func endOfUserCalls(frames []frame, start int) int {
-	startsInSuite := suiteFunc.MatchString(frames[start].function)
+	startsInSuite := frames[start].owner() == traceback.Suite
 	isCaller := func(f frame) bool {
-		return harnessFunc.MatchString(f.function) ||
-			(!startsInSuite && suiteFunc.MatchString(f.function))
+		return f.owner() == traceback.Harness || (!startsInSuite && f.owner() == traceback.Suite)
 	}
 	end := start + 1
 	for end < len(frames) && !isCaller(frames[end]) {

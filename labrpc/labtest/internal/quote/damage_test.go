@@ -68,7 +68,7 @@ func randomFailure(steps []stalls.Step, random *rand.Rand) Failure {
 		f.Item = regexp.MustCompile(".")
 	}
 	if sometimes() {
-		f.Shards.ShardOfKey = func(string) int { return 0 }
+		f.Shards.Prefix, f.Shards.ShardOfKey = "g", func(string) int { return 0 }
 	}
 	if sometimes() {
 		f.BlamedReturnAt = s.At

@@ -17,6 +17,7 @@ import (
 // Shards describes a sharded store. It is zero for any other system.
 type Shards struct {
 	ShardOfKey func(key string) int // returns the shard of a key
+	Prefix     string               // of a group's name: "g" for the replica "g100/0"
 	Configs    map[int][]int        // for each configuration's number, the group of each shard
 }
 
@@ -27,7 +28,7 @@ var shardField = regexp.MustCompile(`(?i)^(shard_?(id|idx|index|num|no|list)?|si
 
 // shardsOf returns the shard of a request's key or, for a move, the sorted shards that it names.
 func (q *quoter) shardsOf(c *call) []int {
-	isToGroup := strings.HasPrefix(c.To, "g") // a replica, such as "g100/0", and not the controller
+	isToGroup := strings.HasPrefix(c.To, q.Shards.Prefix) // and not to the controller
 	if !q.isSharded() || !isToGroup {
 		return nil
 	}
@@ -135,7 +136,8 @@ func (q *quoter) shardHistory(subject *call) contract.Message {
 		groups := q.Shards.Configs[number]
 		if 0 <= shard && shard < len(groups) && groups[shard] != owner {
 			owner = groups[shard]
-			owners = append(owners, contract.Say("g%d in #%d", owner, number))
+			owners = append(owners,
+				contract.Say("%s%d in #%d", q.Shards.Prefix, owner, number))
 		}
 	}
 	if owners == nil {

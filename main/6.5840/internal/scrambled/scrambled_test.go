@@ -260,7 +260,8 @@ func run(t *testing.T, sc labtest.Scenario, seed int64) (failed bool) {
 		sc.Run(w)
 	})
 	v := o.Violation
-	if o.Frozen != "" || v != nil && v.Check == sim.NoPanic && !strings.Contains(v.Text, "/tiny") {
+	if o.Frozen != "" || v != nil && v.Check == sim.NoPanic &&
+		!strings.Contains(v.Failure.What.String(), "/tiny") {
 		t.Errorf("%s, seed %d: %s%v", sc.Name, seed, o.Frozen, v)
 	}
 	return v != nil

@@ -41,7 +41,6 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s.HasLeaders = true
 	s.Targets = rafttest.Targets(rafttest.MakeServers("kv", 7)...)
 	s.Excludes = versiontest.Excludes()
-	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{
 		{Name: "4B", Adds: []contract.Part{contract.Persistence, versiontest.Retries}},
 		{Name: "4C", Adds: replicas.AboutSnapshots}}

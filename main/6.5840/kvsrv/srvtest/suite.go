@@ -36,7 +36,6 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv2024", nil, opts...)
 	s.Targets.Machines = []string{server}
-	s.Kinds = checks.Kinds()
 	s.Excludes = map[string]string{"duplicates": "the lab lets a server forget a request once " +
 		"its client has sent the next one"}
 	s.Stages = []labtest.Stage{{Name: "reliable"}, {Name: "unreliable", Adds: retries}}

@@ -5,6 +5,7 @@ import (
 
 	"6.5840/kvsrv1/rpc"
 	"6.5840/versiontest"
+
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
@@ -58,7 +59,7 @@ func reliablePut(c *versiontest.Clients) {
 		put := func(key string, version rpc.Tversion, want rpc.Err, which string) {
 			if err := k.Put(key, k.Value(), version); err != want {
 				// With added faults, a lost reply makes the put return ErrMaybe.
-				c.Declare(sim.Kinds{contract.Scripted: {versiontest.CheckErrorsMatchCourse.Name}})
+				c.Redeclare(versiontest.CheckErrorsMatchCourse.AsScripted())
 				c.FailCheck(versiontest.CheckErrorsMatchCourse,
 					"A put at version %d to a key that %s returned %v.", version,
 					contract.Term(which), err)

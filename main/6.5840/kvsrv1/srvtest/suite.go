@@ -29,7 +29,6 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv", nil, opts...)
 	s.Targets.Machines = []string{server}
 	s.Excludes = versiontest.Excludes()
-	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{{Name: "reliable"},
 		{Name: "unreliable", Adds: []contract.Part{versiontest.Retries}}}
 	s.Narrate(versiontest.SayUnanswered)

@@ -9,6 +9,7 @@ import (
 	"6.5840/shardkv1/shardcfg"
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
+
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
@@ -19,7 +20,7 @@ import (
 // logConfigWrites adds each successful Put to the configuration server to the story, with the
 // configuration's number if the value is one.
 func logConfigWrites(w *sim.World) {
-	assign := w.DeclareShards(func(key string) int { return int(shardcfg.Key2Shard(key)) })
+	assign := w.DeclareShards("g", func(key string) int { return int(shardcfg.Key2Shard(key)) })
 	puts := map[call]reflect.Value{}
 	w.OnMessage(func(e *labrpc.Event) {
 		if e.To != configServer || kindOf(e.Method) != "Put" ||

@@ -64,7 +64,6 @@ func Suite[C Ctrler](im Implementation[C], opts ...labtest.Option) *labtest.Suit
 	s.HasLeaders = true
 	s.Targets = targets()
 	s.Excludes = versiontest.Excludes()
-	s.Kinds = checks.Kinds()
 	s.Stages = stages
 	s.Narrate(storyteller)
 	code := code{im.Start, func(controller *tester.Clnt) Ctrler { return im.Ctrler(controller) },

@@ -33,7 +33,6 @@ func Run(t *testing.T, im Implementation, opts ...labtest.Option) { Suite(im, op
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("generals", nil, opts...)
-	s.Kinds = checks.Kinds()
 	s.Narrate(func() func(sim.Event) contract.Message { return describeEvent })
 	oral := []army{{n: 4, m: 1}, {n: 7, m: 2}}
 	written := []army{{n: 3, m: 1, signed: true}, {n: 4, m: 2, signed: true},

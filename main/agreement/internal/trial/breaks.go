@@ -42,5 +42,5 @@ func Break(t *testing.T, c protocol.Protocol, n int, kind, file string) (what st
 	if r.Violation == nil {
 		return "", fmt.Errorf("%s: nothing breaks %d replicas, as long as one is left", c.Name, n)
 	}
-	return r.Violation.Text, nil
+	return r.Violation.Failure.What.String(), nil
 }

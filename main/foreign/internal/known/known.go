@@ -43,7 +43,7 @@ func Find(t *testing.T, s *labtest.Suite, bugs ...Bug) {
 			b.replay(t, s)
 			for seed := int64(1); seed <= max(b.Seeds, 10); seed++ {
 				if v := b.run(t, s, seed, nil); v != nil {
-					what, _, _ := strings.Cut(v.Text, "\n")
+					what, _, _ := strings.Cut(v.Failure.What.String(), "\n")
 					t.Logf("%s: found with seed %d, after %v of virtual time: %s", b.Report, seed,
 						v.At.Round(time.Millisecond), what)
 					return

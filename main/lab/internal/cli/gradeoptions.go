@@ -8,10 +8,10 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/charset"
 	"6.824/main/internal/goenv"
 	"6.824/main/internal/suggest"
-	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/handin"
 	"6.824/main/lab/internal/workspace"
@@ -82,7 +82,7 @@ func (o *gradeOptions) forGradescope() bool { return o.gradescopeFile != "" }
 // code to grade, it selects the code in the working directory.
 func (o *gradeOptions) parseOperands(args []string) error {
 	knownLabs := grade.Labs()
-	if lab := course.NormalizeLabName(optionalOperand(args)); slices.Contains(knownLabs, lab) {
+	if lab := syllabus.Normalize(optionalOperand(args)); slices.Contains(knownLabs, lab) {
 		o.policy.Lab = lab
 		args = args[1:]
 	}
@@ -131,7 +131,7 @@ func (o *gradeOptions) selectWorkingDirectory() error {
 
 	o.codePath = subject.Project.Root
 	if o.policy.Lab == "" && o.policy.onlyPart == "" {
-		o.policy.Lab = grade.LabOf(subject.Arg)
+		o.policy.Lab = syllabus.Base(subject.Arg)
 	}
 	return nil
 }

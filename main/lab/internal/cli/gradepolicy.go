@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/textfile"
 	"6.824/main/internal/suggest"
-	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/gradescope"
 	"6.824/main/lab/internal/run/sandbox"
@@ -77,7 +77,7 @@ func (p *gradingPolicy) validate(flags *flag.FlagSet) error {
 	if p.CPULimit <= 0 {
 		return fmt.Errorf("%s: -limit must be positive", flags.Name())
 	}
-	if err := course.CheckYear(p.Year); err != nil {
+	if err := syllabus.CheckYear(p.Year); err != nil {
 		return fmt.Errorf("%s: %w", flags.Name(), err)
 	}
 

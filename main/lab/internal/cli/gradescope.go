@@ -10,11 +10,11 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/bundle"
-	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/gradescope"
 	"6.824/main/lab/internal/learn/skeleton"
@@ -47,7 +47,7 @@ func defineGradescope(flags *flag.FlagSet) action {
 
 // run writes the autograder for the lab named by args[0].
 func (c *gradescopeCommand) run(ctx context.Context, args []string, out screen.Screen) error {
-	c.policy.Lab = course.NormalizeLabName(optionalOperand(args))
+	c.policy.Lab = syllabus.Normalize(optionalOperand(args))
 	if err := c.validate(); err != nil {
 		return err
 	}
@@ -115,8 +115,8 @@ func (c *gradescopeCommand) flagsToForward() []string {
 // builds the lab's starter code.
 func (c *gradescopeCommand) checkRubricTests(ctx context.Context, out screen.Screen) error {
 	lab := c.policy.Lab
-	// There is no starter code for the 2024 version of kvsrv, so its tests cannot be listed.
-	lacksStarterCode := lab == "kvsrv" && c.policy.Year == 2024
+	// There is no starter code for a lab's predecessor, so its tests cannot be listed.
+	lacksStarterCode := syllabus.Of(lab).Predecessor().IsIn(c.policy.Year)
 	if c.policy.rubricFile == "" || lacksStarterCode {
 		return nil
 	}

@@ -7,10 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/learn/handout"
+	"6.824/main/lab/internal/learn/skeleton"
 )
 
 // defineHandout defines "lab handout", which writes a handout for students: a copy of this library
@@ -24,7 +26,7 @@ func defineHandout(flags *flag.FlagSet) action {
 			return err
 		}
 
-		labs := handout.Labs()
+		labs := skeleton.Labs()
 		if len(args) != 2 {
 			return missingArgError("a lab (" + strings.Join(labs, ", ") + ") and a new directory")
 		}
@@ -49,7 +51,7 @@ func writeHandout(ctx context.Context, lab, dir string, lang words.Language,
 	}
 
 	fmt.Fprintf(out, "wrote the handout of %s to %s; students begin with README.md\n", lab, dir)
-	if solvedLabs := handout.SolvedLabs(lab); solvedLabs != nil {
+	if solvedLabs := syllabus.Of(lab).Handout.Solved; solvedLabs != nil {
 		fmt.Fprintf(out, "It contains solutions of other labs, which it needs to run: %s.\n",
 			strings.Join(solvedLabs, ", "))
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
@@ -111,7 +112,7 @@ func (c *newModuleCommand) updateModule(ctx context.Context, args []string) erro
 	if err := c.writeModule(ctx, lab, module); err != nil {
 		return fmt.Errorf("new: %w", err)
 	}
-	fmt.Fprint(c.out, skeleton.LibraryNote(c.lang, handout.SolvedLabs(lab)))
+	fmt.Fprint(c.out, skeleton.LibraryNote(c.lang, syllabus.Of(lab).Handout.Solved))
 	return nil
 }
 
@@ -206,7 +207,7 @@ func (c *newModuleCommand) printModuleContents(lab, dir string) {
 	for _, part := range skeleton.Parts(lab, c.lang) {
 		fmt.Fprintf(out, "    %-11s %s\n", part.DisplayName, part.Title)
 	}
-	fmt.Fprintf(out, "\n%s\n", skeleton.LibraryNote(c.lang, handout.SolvedLabs(lab)))
+	fmt.Fprintf(out, "\n%s\n", skeleton.LibraryNote(c.lang, syllabus.Of(lab).Handout.Solved))
 	fmt.Fprintln(out, skeleton.Texts.Say(c.lang, "skeleton.go"))
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/workspace"
 )
@@ -32,7 +33,7 @@ func hasReferences() bool {
 func requireReferences(root string) error {
 	// A Raft handout never includes the references, so err is not nil for it.
 	err := home.RequireSolutions(root)
-	if lab := home.HandoutLab(root); lab == "raft" || lab == "raft1" {
+	if syllabus.Of(home.HandoutLab(root)).Kind == syllabus.Raft {
 		return fmt.Errorf("%w; lab play -code . plays with your Raft", err)
 	}
 	return err

@@ -142,7 +142,7 @@ func (r *replayReporter) printResult(failure *runner.Failure) (truncated bool) {
 			r.announcement+status+" "+title+report.Warnings(out, failure))
 		brief, omitsLines := report.Brief(out, failure, report.ScreenRows-reservedRows-usedRows)
 		text = title + brief
-		truncated = omitsLines || r.result.Unabridged != ""
+		truncated = omitsLines || r.result.WholeStory != nil
 	}
 
 	fmt.Fprintf(out, "%s %s%s", status, r.restorePaths(text), report.Notes(out, failure))

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/here"
 	"6.824/main/lab/internal/explain/report"
@@ -68,7 +69,7 @@ func (r *runCommand) findAssignment() *assignment {
 // removed the lab's suite from the module, it sets r.assignment to nil, and the run continues as
 // an ordinary run.
 func (r *runCommand) planAssignmentSteps() {
-	suiteName := skeleton.SuiteOf(r.assignment.lab)
+	suiteName := syllabus.Base(r.assignment.lab)
 	i := slices.IndexFunc(r.suites, func(suite *workspace.BuiltSuite) bool {
 		return suite.Scenarios[0].Suite == suiteName
 	})

@@ -9,13 +9,13 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/explain/report"
-	"6.824/main/lab/internal/learn/skeleton"
 	"6.824/main/lab/internal/run/compare"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
@@ -30,7 +30,7 @@ var compareNeedsOneLab = contract.Say(
 
 // supportsCompare reports whether -compare has a benchmark for lab.
 func supportsCompare(lab string) bool {
-	_, ok := compare.Lookup(skeleton.SuiteOf(lab))
+	_, ok := compare.Lookup(syllabus.Base(lab))
 	return ok
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
 	"6.824/main/lab/internal/workspace"
@@ -21,7 +22,9 @@ func (r *runCommand) inspectCourseRepo(ctx context.Context) error {
 	}
 
 	// Warn about a Raft that relies on CondInstallSnapshot, if the tests never call that method.
-	isRaft := func(suite *workspace.BuiltSuite) bool { return suite.Name == "raft" }
+	isRaft := func(suite *workspace.BuiltSuite) bool {
+		return syllabus.Of(suite.Name).Kind == syllabus.Raft
+	}
 	if slices.ContainsFunc(r.suites, isRaft) {
 		if warning := repo.CondInstallWarning(); warning != "" {
 			r.notes = append(r.notes, warning)
@@ -36,7 +39,7 @@ func (r *runCommand) inspectCourseRepo(ctx context.Context) error {
 // scenarios if that test fails.
 func (r *runCommand) checkEditedLibraries(ctx context.Context) error {
 	affected := slices.DeleteFunc(slices.Clone(r.suites), func(suite *workspace.BuiltSuite) bool {
-		return suite.Name == "mr" // MapReduce uses neither package.
+		return syllabus.Of(suite.Name).Kind == syllabus.MapReduce // It uses neither package.
 	})
 	if len(affected) == 0 {
 		return nil

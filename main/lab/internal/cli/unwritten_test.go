@@ -11,10 +11,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/run/runner"
@@ -111,7 +111,7 @@ func TestCorrectPartsPass(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(c.lab, c.lacks), func(t *testing.T) {
 			dir := without(t, variant(t), c.lacks...)
-			if course.IsLabSince2024(c.lab) {
+			if syllabus.Of(c.lab).IsNested() {
 				in2025(t, dir)
 			} else {
 				addShards(t, dir)

@@ -4,11 +4,15 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // A MapReduce submission runs either in the simulator or as real processes. Only the course's
 // seven tests can run as real processes, and they have different names there. Grades always use
 // the real-process names, because existing schemes, result files and scripts depend on them.
+
+func isMapReduce(lab string) bool { return syllabus.Of(lab).Kind == syllabus.MapReduce }
 
 // processTestNames maps the simulator's name for each of those tests to its real-process name.
 var processTestNames = map[string]string{
@@ -27,7 +31,7 @@ func ProcessTests() []string { return slices.Sorted(maps.Keys(processTestNames))
 // GradedName returns the name under which test appears in a grade, such as "wc" for MapReduce's
 // TestWc. Tests of other labs keep their names.
 func GradedName(lab, test string) string {
-	if processName, ok := processTestNames[test]; ok && lab == "mr" {
+	if processName, ok := processTestNames[test]; ok && isMapReduce(lab) {
 		return processName
 	}
 	return test

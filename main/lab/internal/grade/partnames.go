@@ -6,12 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"6.824/main/lab/internal/build/course"
+	"6.824/labrpc/labtest/syllabus"
 )
 
-// The course renumbered its labs in the year [course.RenumberingYear]: Raft's part 2A became 3A,
-// and so on. The default scheme uses the old numbers, and this file translates them for a given
-// year. Throughout the file, the year 0 means that the year is unknown.
+// The default scheme has our names of the parts, such as 2A. This file translates them for a year
+// of the course, as package syllabus says. The year 0 means that the year is unknown.
 
 // PartName identifies a part of a lab, together with its name in a particular year.
 type PartName struct {
@@ -25,51 +24,19 @@ var partNumberPattern = regexp.MustCompile(`^\d[A-Za-z]?$`)
 // IsPartNumber reports whether name looks like a part number of the course, such as 1, 2A or 2a.
 func IsPartNumber(name string) bool { return partNumberPattern.MatchString(name) }
 
-// newPartNumbers maps old part numbers to new ones. The mapping is not in parts.yaml, because
-// result files depend on the checksum of the scheme.
-var newPartNumbers = map[string]string{
-	"2A": "3A", "2B": "3B", "2C": "3C", "2D": "3D",
-	"3A": "4A", "3B": "4B",
-	"4A": "5A", "4B": "5B",
-}
-
-// partNameInYear returns the name that a part of lab has in year. Labs introduced with or after
-// the renumbering already have the new numbers in the scheme.
-func partNameInYear(year int, lab, part string) string {
-	newNumber, ok := newPartNumbers[part]
-	if ok && year >= course.RenumberingYear && !course.IsLabSince2024(lab) {
-		return newNumber
-	}
-	return part
-}
-
-// LabNumberIn returns the number of lab in year, such as "3" for Raft in 2024. It returns "" if
-// the number is the same as in the default scheme.
-func LabNumberIn(year int, lab string) string {
-	parts := defaultScheme()[lab]
-	if parts == nil {
-		return ""
-	}
-	name := partNameInYear(year, lab, parts[0].Name)
-	if name == parts[0].Name {
-		return ""
-	}
-	return name[:1]
-}
-
 // PartNames returns the parts of lab with their names in year. If lab is "", it returns the
 // numbered parts of all labs that the course had in year, or of all labs if the year is unknown.
 func (s Scheme) PartNames(lab string, year int) []PartName {
 	var names []PartName
 	for _, candidate := range slices.Sorted(maps.Keys(s)) {
-		isInYear := year == 0 || course.YearHasLab(year, candidate)
+		isInYear := year == 0 || syllabus.Of(candidate).IsIn(year)
 		for _, part := range s[candidate] {
 			isCoursePart := isInYear && IsPartNumber(part.Name)
 			if candidate == lab || (lab == "" && isCoursePart) {
 				names = append(names, PartName{
 					Lab:        candidate,
 					Part:       part.Name,
-					CourseName: partNameInYear(year, candidate, part.Name),
+					CourseName: syllabus.Of(candidate).PartIn(year, part.Name),
 				})
 			}
 		}
@@ -91,15 +58,17 @@ func (s Scheme) Resolve(name, lab string, year int) [][]PartName {
 	)
 	byRank := map[int][]PartName{}
 	for _, part := range s.PartNames(lab, year) {
-		newName := partNameInYear(course.RenumberingYear, part.Lab, part.Part)
-		if !strings.EqualFold(part.Part, name) && !strings.EqualFold(newName, name) {
+		hasName := func(edition syllabus.Year) bool {
+			return strings.EqualFold(syllabus.Of(part.Lab).PartIn(edition.Year, part.Part), name)
+		}
+		if !slices.ContainsFunc(syllabus.Years, hasName) {
 			continue
 		}
 		rank := 0
 		if !strings.EqualFold(part.CourseName, name) {
 			rank += otherYearPenalty
 		}
-		if year == 0 && course.IsLabSince2024(part.Lab) {
+		if year == 0 && syllabus.Of(part.Lab).IsNested() {
 			rank += newerLabPenalty
 		}
 		byRank[rank] = append(byRank[rank], part)
@@ -115,7 +84,7 @@ func (s Scheme) Resolve(name, lab string, year int) [][]PartName {
 // Title returns the name to display for a part of lab in year. A part defined by a teacher keeps
 // its name, and so does a part whose new number is already taken in the scheme.
 func (s Scheme) Title(lab, part string, year int) string {
-	title := partNameInYear(year, lab, part)
+	title := syllabus.Of(lab).PartIn(year, part)
 	if defaultScheme().hasPart(lab, part) && !s.hasPart(lab, title) {
 		return title
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/suggest"
 )
@@ -51,10 +52,10 @@ func (s Scheme) indexOfPart(lab, test string) int {
 	// Data race tests are an exception. The scheme cannot list them, because they exist only with
 	// -race, so they match the catch-all part "beyond", which is for tests that go beyond the MIT
 	// course. But the course forbids data races, so they are moved to a regular part. This does
-	// not apply to the proof-of-work lab, pow, which the course does not have.
+	// not apply to a lab that the course does not have.
 	suffix, isRaceTest := strings.CutPrefix(test, "TestDataRaces")
 	isInBeyond := index > 0 && parts[index].Name == beyondPart
-	if !isRaceTest || !isInBeyond || lab == "pow" {
+	if !isRaceTest || !isInBeyond || syllabus.Of(lab).From == 0 {
 		return index
 	}
 	placedByTeacher := slices.ContainsFunc(parts[index].Tests, func(pattern string) bool {
@@ -78,7 +79,7 @@ func (s Scheme) indexOfPart(lab, test string) int {
 // "ReElection2A" both match TestReElection2A.
 func matchesTest(lab, pattern, test string) bool {
 	names := []string{test, strings.TrimPrefix(test, "Test")}
-	if lab == "mr" {
+	if isMapReduce(lab) {
 		aliases := mapReduceAliases(test)
 		if aliases != nil {
 			names = aliases

@@ -1,6 +1,10 @@
 package grade
 
-import "fmt"
+import (
+	"fmt"
+
+	"6.824/labrpc/labtest/syllabus"
+)
 
 // CheckPowParts returns an error if the stored reports of the proof-of-work lab, pow, disagree
 // with scheme on the maximum points of a part. Comparing checksums does not detect this, because
@@ -23,7 +27,7 @@ func (c *ClassResults) CheckPowParts(scheme Scheme) error {
 // value.
 func (c *ClassResults) mergePowPoints(maxPoints map[string]float64) (consistent bool) {
 	for _, report := range c.Reports {
-		if report.Lab != "pow" {
+		if syllabus.Of(report.Lab).Kind != syllabus.Ledger {
 			continue
 		}
 		for _, part := range report.Parts {

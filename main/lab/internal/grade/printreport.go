@@ -98,7 +98,7 @@ func (r *Report) printCourseSummary(out screen.Screen) {
 // but MapReduce, "lab run" confirms such a failure by running the original test in the student's
 // repository. Grading never does, because a student can edit those tests.
 func (r *Report) unconfirmedOpinions(out screen.Screen) []Opinion {
-	if r.Year == 0 || r.Lab == "mr" {
+	if r.Year == 0 || isMapReduce(r.Lab) {
 		return nil
 	}
 	var opinions []Opinion

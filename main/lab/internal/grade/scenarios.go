@@ -3,9 +3,9 @@ package grade
 import (
 	"path"
 	"slices"
-	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // This file decides which scenarios (simulated tests) "lab run" uses to test a part of a lab, such
@@ -15,12 +15,9 @@ import (
 // example, TestLateVotes is graded under "networks", yet needs only leader election, so it also
 // tests 2A.
 
-// LabOf returns the lab whose parts apply to a suite, such as "kvsrv" for the suite "kvsrv2024".
-func LabOf(suite string) string { return strings.TrimSuffix(suite, "2024") }
-
 // PartsOf returns the default parts of the scenario's lab. Callers must not modify them.
 func PartsOf(scenario contract.Scenario) []Part {
-	return defaultScheme()[LabOf(scenario.Suite)]
+	return defaultScheme()[syllabus.Base(scenario.Suite)]
 }
 
 // partIndex returns the position of part in the scenario's lab, or -1.
@@ -31,7 +28,7 @@ func partIndex(scenario contract.Scenario, part string) int {
 // GradedPart returns the part in which the scenario earns points, or "" if there is none.
 func GradedPart(scenario contract.Scenario) string {
 	// Unlike scenario.Name, the name of the test is never renumbered for the student's year.
-	return PartOf(LabOf(scenario.Suite), path.Base(scenario.Test))
+	return PartOf(syllabus.Base(scenario.Suite), path.Base(scenario.Test))
 }
 
 // FirstPart returns the earliest part that the scenario tests, or "" if it tests none.

@@ -223,7 +223,7 @@ func TestWarningsOfLabgobAreTranslated(t *testing.T) {
 	labgob.CheckDefault(&reply{Term: 1})
 	o := sim.Run(t, sim.Config{Limit: time.Second, Patience: time.Minute},
 		func(w *sim.World) { w.Violate("c", "", "w") })
-	require.Len(t, o.Violation.Mistakes, 1, "a reused variable may have lost nothing")
+	require.Len(t, o.Violation.Failure.Errors, 1, "a reused variable may have lost nothing")
 	r := contract.Report{Failure: o.Violation.Failure}
 	require.Regexp(t, `reply.ok：小写`, r.In(zh.For(words.Chinese)))
 }

@@ -75,13 +75,14 @@ func (r *run) checkLinearizability() {
 
 // verdictFor converts a failed check of the simulator to a verdict.
 func verdictFor(violation *sim.Violation) Verdict {
-	lines := append([]string{violation.Text, violation.Locks}, violation.Mistakes...)
+	failure := &violation.Failure
+	lines := append([]string{failure.What.String(), failure.Locks.String()}, failure.Errors...)
 	verdict := Verdict{
 		State:    VerdictBroken,
 		Check:    violation.Check,
 		Citation: violation.Paper,
 		Text:     strings.TrimSpace(strings.Join(lines, "\n")),
-		Code:     violation.Code,
+		Code:     failure.CodeIn(nil),
 		Seq:      violation.Seq,
 	}
 

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"sync"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/instrument"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/learn/skeleton"
 	"6.824/main/lab/internal/run/testbin"
 )
@@ -89,7 +89,7 @@ func (ws *Workspace) buildSuite(ctx context.Context, id int, suite suites.Suite,
 
 	// The module was created by "lab new", so its author is writing the lab part by part.
 	lab := scenarios[0].Suite
-	built.Binary.LabNumber = grade.LabNumberIn(skeleton.YearOf(built.Binary.ModuleDir), lab)
+	built.Binary.LabNumber = syllabus.Of(lab).NumberIn(skeleton.YearOf(built.Binary.ModuleDir))
 	unattempted, stubs := course.FindUnattemptedParts(lab, built.Binary.ModuleDir)
 	return built, built.skipUnwrittenParts(ctx, unattempted, stubs)
 }

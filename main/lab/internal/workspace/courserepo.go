@@ -6,12 +6,12 @@ import (
 	"fmt"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/grade"
 )
 
 // This file builds the library's suites against a student's repository for MIT's course.
@@ -62,7 +62,7 @@ func codeFlagError(code string, err error) error {
 func (ws *Workspace) buildCourseLabs(ctx context.Context, repo *course.Repo, args []string,
 	opt gotool.BuildOptions) ([]*BuiltSuite, error) {
 	if len(args) == 1 {
-		args = []string{course.NormalizeLabName(args[0])}
+		args = []string{syllabus.Normalize(args[0])}
 	}
 	labs, scenario, err := ws.SelectSuites(ctx, args)
 	if err != nil {
@@ -119,7 +119,7 @@ func (f *labFailures) record(ws *Workspace, repo *course.Repo, lab string, err e
 
 	isStarted := true
 	if errors.Is(err, course.ErrMissing) {
-		isStarted = course.IsLab(lab) && repo.CheckStarted(lab) == nil
+		isStarted = syllabus.Of(lab).TakesCourseCode() && repo.CheckStarted(lab) == nil
 	}
 	ws.Skip(lab, err, isStarted)
 }
@@ -145,7 +145,7 @@ func (ws *Workspace) buildCourseLab(ctx context.Context, id int, lab suites.Suit
 	}
 	built, generated, err := ws.buildGeneratedSuite(ctx, id, lab, generator, opt)
 	if err != nil {
-		if lab.Name == "mr" {
+		if syllabus.Of(lab.Name).Kind == syllabus.MapReduce {
 			err = ws.diagnoseSimulatedBuild(ctx, repo, opt.Race, err)
 		}
 		return nil, nil, err
@@ -154,7 +154,7 @@ func (ws *Workspace) buildCourseLab(ctx context.Context, id int, lab suites.Suit
 	built.Repo = repo
 	built.Root = repo.String()
 	built.Binary.ReproTemplate = codeRerunCommand(lab.Name, repo.String(), opt.Race)
-	built.Binary.LabNumber = grade.LabNumberIn(repo.Year(), built.Scenarios[0].Suite)
+	built.Binary.LabNumber = syllabus.Of(built.Scenarios[0].Suite).NumberIn(repo.Year())
 
 	// Skip the performance tests that the course did not have in the repository's year, and don't
 	// label any test from another year as one of the course's tests.
@@ -176,7 +176,7 @@ func canonicalScenarioName(builds []*BuiltSuite, name string) string {
 	var matches []string
 	for _, built := range builds {
 		for _, scenario := range built.Scenarios {
-			if course.SameTest(scenario.Name, name) {
+			if syllabus.Stem(scenario.Name) == syllabus.Stem(name) {
 				matches = append(matches, scenario.Name)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
@@ -138,5 +139,5 @@ func (h *Host) buildSubmission(ctx context.Context, codePath, lab string) (
 	*grader.BuildResult, func(string) string, error) {
 	meter := h.workspace.ShowBuild(lab)
 	defer meter.Stop()
-	return h.grader.Open(ctx, codePath, grade.LabOf(lab))
+	return h.grader.Open(ctx, codePath, syllabus.Base(lab))
 }

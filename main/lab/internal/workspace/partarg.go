@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"6.824/main/lab/internal/build/course"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/here"
 	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/grade"
@@ -31,7 +31,7 @@ func (s *Subject) parsePartArg() error {
 	if err != nil {
 		return err
 	}
-	lab := grade.LabOf(s.suiteOfPartArg(prefix, name))
+	lab := syllabus.Base(s.suiteOfPartArg(prefix, name))
 	if !isPartName(scheme[lab], name) {
 		return nil
 	}
@@ -59,15 +59,15 @@ func (s *Subject) suiteOfPartArg(prefix, name string) string {
 		if prefix == "" {
 			return ""
 		}
-		return course.NormalizeLabName(s.Repo.ResolveArg(s.cwd, prefix, false))
+		return syllabus.Normalize(s.Repo.ResolveArg(s.cwd, prefix, false))
 	}
 
-	lab := course.NormalizeLabName(prefix)
+	lab := syllabus.Normalize(prefix)
 	if lab == "" && s.Project.Kind == here.UserModule && !grade.IsPartNumber(name) {
 		// A word such as "payments" can only be a part of the current module's lab.
 		lab = skeleton.LabOf(s.Project.Root)
 	}
-	return skeleton.SuiteOf(lab)
+	return syllabus.Base(lab)
 }
 
 // isPartName reports whether name has a form such as "2A", or is the name of one of labParts. Case
@@ -95,7 +95,7 @@ func (s *Subject) numberingYear() int {
 func (s *Subject) extendPartToRepoTests() {
 	selector := s.part
 	suffix := selector.selected()[0].CourseName
-	hasSuffix := func(test string) bool { return course.PartOf(test) == suffix }
+	hasSuffix := func(test string) bool { return syllabus.PartOf(test) == suffix }
 
 	for _, part := range selector.scheme.PartNames("", selector.year) {
 		if _, isSelected := selector.selectedIn(part.Lab); isSelected {

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/run/testbin"
 )
@@ -39,9 +40,9 @@ func (s *Subject) filterByPart(builds []*BuiltSuite) ([]*BuiltSuite, error) {
 // gradedLabOf returns the name that the grading scheme uses for the lab that built tests.
 func (s *Subject) gradedLabOf(built *BuiltSuite) string {
 	if s.UseRepoTests { // a build of the repository's own tests is named after its directory
-		return grade.LabOf(s.Repo.LabAt(filepath.Join(s.Repo.String(), built.Name)))
+		return syllabus.Base(s.Repo.LabAt(filepath.Join(s.Repo.String(), built.Name)))
 	}
-	return grade.LabOf(built.Scenarios[0].Suite)
+	return syllabus.Base(built.Scenarios[0].Suite)
 }
 
 // restrictToPart removes the scenarios of built, a suite for lab, that don't test the selected
@@ -56,7 +57,7 @@ func (s *Subject) restrictToPart(built *BuiltSuite, lab string) {
 	// repository's own tests and the reference's scenarios have other names, so all of them are
 	// assigned to the part that contains the word-count test TestWc.
 	usesStudentSuite := !s.UseRepoTests && built.Binary.CodeDir != ""
-	if lab == "mr" && !usesStudentSuite {
+	if syllabus.Of(lab).Kind == syllabus.MapReduce && !usesStudentSuite {
 		if !s.part.containsTest(lab, "TestWc", false) {
 			built.Scenarios = nil
 		}

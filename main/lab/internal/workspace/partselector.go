@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"6.824/main/lab/internal/build/course"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/grade"
 )
 
@@ -62,7 +62,7 @@ func (p *partSelector) selectedIn(lab string) (grade.PartName, bool) {
 // looked up in the grading scheme. But for a test from the student's repository (isRepoTest), a
 // suffix such as 2A in the test's name takes precedence.
 func (p *partSelector) containsTest(lab, test string, isRepoTest bool) bool {
-	suffix := course.PartOf(test)
+	suffix := syllabus.PartOf(test)
 	partInScheme, _ := p.scheme.PartOf(lab, test)
 
 	return slices.ContainsFunc(p.selected(), func(part grade.PartName) bool {

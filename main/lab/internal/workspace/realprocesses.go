@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
@@ -24,6 +25,8 @@ import (
 // A student's MapReduce normally runs in the simulator, where packages such as os are replaced by
 // simulated stand-ins. This file handles the alternative of running it as real processes, either
 // because the user passed -processes or because the code can't be simulated.
+
+func isMapReduce(lab string) bool { return syllabus.Of(lab).Kind == syllabus.MapReduce }
 
 // A NeedsProcessesError reports that a MapReduce compiles, but can't run in the simulator.
 type NeedsProcessesError struct {
@@ -47,7 +50,7 @@ func (s *Subject) ChooseProcesses(out screen.Screen) error {
 		return errors.New("run: -processes needs your code: -code DIR says where it is")
 	case strings.HasPrefix(s.Arg, "mr/"):
 		return errors.New("run: -processes runs all tests of mr, and takes no scenario")
-	case s.Arg != "" && s.Arg != "mr":
+	case s.Arg != "" && !isMapReduce(s.Arg):
 		return fmt.Errorf("run: -processes is only for mr, not for %s", s.Arg)
 	}
 	s.Arg = "mr"
@@ -59,7 +62,7 @@ func (s *Subject) ChooseProcesses(out screen.Screen) error {
 // or all labs of a repository. Only then can real processes replace the entire simulated run. Call
 // it before [Subject.Open], which changes s.Arg.
 func (s *Subject) SelectsWholeLab() bool {
-	if s.Arg == "mr" {
+	if isMapReduce(s.Arg) {
 		return true
 	}
 	return s.Repo == nil && (s.Arg == "" || home.IsDir(s.Arg))
@@ -72,7 +75,7 @@ func (s *Subject) SelectsWholeLab() bool {
 func (s *Subject) CheckUnmodelled(runErr error, tallies []*runner.Tally) (
 	*NeedsProcessesError, []*runner.Tally) {
 	unmodelled, ok := errors.AsType[*runner.UnmodelledError](runErr)
-	if !ok || unmodelled.Suite != "mr" {
+	if !ok || !isMapReduce(unmodelled.Suite) {
 		return nil, tallies
 	}
 	isMapReduceTally := unmodelled.Invalidates

@@ -7,13 +7,11 @@ import (
 	"path"
 	"strings"
 
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/suggest"
-	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/run/testbin"
 )
 
@@ -126,15 +124,13 @@ func (b *BuiltSuite) filterScenarios(pattern string) error {
 // acceptedNames returns all names by which a user may refer to scenario, such as TestBackup2B,
 // Backup2B, TestCourse/TestBackup2B, TestBackup3B and Backup3B.
 func acceptedNames(scenario testbin.Scenario) []string {
-	newNumber := grade.LabNumberIn(course.RenumberingYear, scenario.Suite)
-	newName := contract.Renumbered(scenario.Name, newNumber)
-	return []string{
-		scenario.Name,
-		strings.TrimPrefix(scenario.Name, "Test"),
-		scenario.Test,
-		newName,
-		strings.TrimPrefix(newName, "Test"),
+	names := []string{scenario.Name, strings.TrimPrefix(scenario.Name, "Test"), scenario.Test}
+	lab := syllabus.Of(scenario.Suite)
+	for _, edition := range lab.Renumberings() {
+		name := syllabus.Renumbered(scenario.Name, lab.NumberIn(edition.Year))
+		names = append(names, name, strings.TrimPrefix(name, "Test"))
 	}
+	return names
 }
 
 // noMatchError returns the error for a pattern that matches no scenario, with a guess at what the

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/killed"
 	"6.824/main/internal/number"
 	"6.824/main/lab/internal/build/course"
@@ -110,7 +111,8 @@ func countSkippedScenarios(builds []*BuiltSuite) skipCounts {
 				counts.course++
 			case scenario.Cause == contract.Unwritten:
 				counts.unwritten++
-			case scenario.Ability == testbin.WireFormat && built.skeletonLab() == "pow":
+			case scenario.Ability == testbin.WireFormat &&
+				syllabus.Of(built.skeletonLab()).Kind == syllabus.Ledger:
 				counts.byzantine++
 			}
 		}

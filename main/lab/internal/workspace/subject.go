@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/here"
 	"6.824/main/lab/internal/build/home"
@@ -109,7 +110,7 @@ func namesWorkingDir(arg string) bool {
 
 // resolvePackages completes [Subject.Find] for packages of the library or of a user's module.
 func (s *Subject) resolvePackages() error {
-	if err := course.CheckYear(s.Year); err != nil {
+	if err := syllabus.CheckYear(s.Year); err != nil {
 		return err
 	}
 	if err := s.parsePartArg(); err != nil {

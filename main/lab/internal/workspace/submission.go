@@ -7,6 +7,7 @@ import (
 	"os"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/suites"
@@ -38,14 +39,14 @@ func (s *Subject) resolveSubmission(repoErr error) error {
 				s.CodePath, s.part.name, s.Arg)
 		}
 	}
-	s.Arg = course.NormalizeLabName(s.Arg)
-	if lab, _, _ := strings.Cut(s.Arg, "/"); !course.IsLab(lab) {
+	s.Arg = syllabus.Normalize(s.Arg)
+	if lab, _, _ := strings.Cut(s.Arg, "/"); !syllabus.Of(lab).TakesCourseCode() {
 		return fmt.Errorf("-code %s: %w; for an archive or loose files, name the lab: raft, say",
 			s.CodePath, repoErr)
 	}
 
 	s.IsSubmission = true
-	return course.CheckYear(s.Year)
+	return syllabus.CheckYear(s.Year)
 }
 
 func isArchive(path string) bool {

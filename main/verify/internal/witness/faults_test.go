@@ -107,7 +107,8 @@ func TestEachFaultBreaksItsWitness(t *testing.T) {
 		t.Run(fmt.Sprint(kind, " ", x.breaks), func(t *testing.T) {
 			with := run(t, s, x.breaks.scenario)
 			require.NotNil(t, with.Violation)
-			require.EqualValues(t, x.breaks, with.Violation.Check, with.Violation.Text)
+			require.EqualValues(t, x.breaks, with.Violation.Check,
+				with.Violation.Failure.What.String())
 			require.Positive(t, with.Hits[strings.Replace(kind, fault.Stalls, fault.Stall, 1)])
 			require.Nil(t, run(t, s[:len(s)-1], x.breaks.scenario).Violation, "without the fault")
 		})

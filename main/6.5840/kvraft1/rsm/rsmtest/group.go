@@ -10,6 +10,7 @@ import (
 
 	"6.5840/kvsrv1/rpc"
 	tester "6.5840/tester1"
+
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
@@ -77,7 +78,7 @@ func newGroup(w *sim.World, suite *labtest.Suite, im Implementation, s setup, n 
 	if suite.Has(Stops) { // clients wait in Submit of servers that were killed
 		w.ObserveKilled()
 	}
-	w.DeclareActs(map[string]sim.Act{sim.CheckNoRequestWaits.Name: {Func: "Submit"}})
+	w.Redeclare(sim.CheckNoRequestWaits.Quoting(sim.Act{Func: "Submit"}))
 	g.Replicas = replicas.NewReplicas(w, "rsm", n, func(p replicas.Peer) replicas.Server {
 		r := &replica{counter: &counter{process: p.Process, history: g.history}}
 		r.RSM = im.Make(Peer{p, replicas.MaxRaftState(w, limit)}, r.counter)

@@ -60,7 +60,6 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("rsm", nil, opts...)
 	s.HasLeaders = true
 	s.Targets = rafttest.Targets(rafttest.MakeServers("rsm", 5)...)
-	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{
 		{Name: "4A", Adds: replicas.AboutRestarts, Can: []labtest.Ability{Stops}},
 		{Name: "4C", Adds: replicas.AboutSnapshots}}

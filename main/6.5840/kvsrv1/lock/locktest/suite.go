@@ -37,7 +37,6 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("lock", nil, opts...)
 	s.Targets.Machines = []string{server}
 	s.Excludes = versiontest.Excludes()
-	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{{Name: "reliable"}, {Name: "unreliable", Adds: aboutLosses}}
 	s.Narrate(storyteller)
 	labtest.Fixture[struct{}, *users]{

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	kvtest "6.5840/kvtest1"
+
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
@@ -43,7 +44,7 @@ type users struct {
 func newUsers(w *sim.World, suite *labtest.Suite, im Implementation) *users {
 	us := &users{World: w, suite: suite, im: im, clerk: store(w), holders: map[string]string{},
 		sent: map[string]int{}}
-	w.DeclareActs(map[string]sim.Act{rsmtest.CheckLockHasOneHolder.Name: {Func: "Acquire"}})
+	w.Redeclare(rsmtest.CheckLockHasOneHolder.Quoting(sim.Act{Func: "Acquire"}))
 	w.OnEvent(func(e sim.Event) {
 		if e.Kind == trace.KindSent {
 			us.mu.Lock()

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // Students write a lab in parts: the log, persistence, and snapshots. The tests of a part are
@@ -38,12 +39,15 @@ func FindUnattemptedParts(lab, dir string) (parts, stubs []contract.Part) {
 		// would observe a non-empty snapshot.
 		return parts, []contract.Part{contract.Snapshots}
 	}
-	if hasEncoder && lab != "raft" {
+	if hasEncoder && !isRaft(lab) {
 		// A service's encoder is an attempt, even if it is never called.
 		parts = withoutPart(parts, contract.Snapshots)
 	}
 	return parts, nil
 }
+
+// isRaft reports whether name is that of a lab, or of its package, in which students write Raft.
+func isRaft(name string) bool { return syllabus.Of(name).Kind == syllabus.Raft }
 
 func withoutPart(parts []contract.Part, unwanted contract.Part) []contract.Part {
 	return slices.DeleteFunc(parts, func(part contract.Part) bool { return part == unwanted })
@@ -100,7 +104,7 @@ func unattemptedParts(lab string, files []*ast.File) []contract.Part {
 	hasOwnRaft := len(startMethods) > 0 // otherwise the code imports a finished Raft
 
 	var parts []contract.Part
-	if hasOwnRaft && lab == "raft" && !index.anyHasSideEffect(startMethods) {
+	if hasOwnRaft && isRaft(lab) && !index.anyHasSideEffect(startMethods) {
 		parts = append(parts, contract.Log)
 	}
 	if hasOwnRaft && !attemptsPersistence(index) {
@@ -123,7 +127,7 @@ func attemptsSnapshots(lab string, index *declIndex) bool {
 	raftMethods := index.methods("Snapshot", func(signature *ast.FuncType) bool {
 		return signature.Params.NumFields() > 1 // index, snapshot
 	})
-	if lab == "raft" {
+	if isRaft(lab) {
 		return index.anyHasSideEffect(raftMethods)
 	}
 	if serviceHasNode(index, isRaftSnapshotCall) {
@@ -140,7 +144,7 @@ func attemptsSnapshots(lab string, index *declIndex) bool {
 // satisfies match.
 func serviceHasNode(index *declIndex, match func(ast.Node) bool) bool {
 	return slices.ContainsFunc(index.studentFiles, func(file *ast.File) bool {
-		return file.Name.Name != "raft" && hasNode(file, match)
+		return !isRaft(file.Name.Name) && hasNode(file, match)
 	})
 }
 

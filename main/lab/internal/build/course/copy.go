@@ -49,7 +49,7 @@ func (w *moduleWriter) copyPackage(dir string) (*parsedPackage, error) {
 		texts[name] = edit.Apply(append(importEdits, w.codeEdits(dir, file)...), file, text)
 	}
 
-	if !w.usesRepoTests() && w.lab.name != "mr" {
+	if !w.usesRepoTests() && !w.isMapReduce() {
 		// If the package declares a Persister (the course's in-memory disk), insert a hook that is
 		// called after every save.
 		repoFiles, _ := filepath.Glob(filepath.Join(w.repo.dir, "*", "*.go"))

@@ -20,7 +20,7 @@
 // original file. "go test -overlay" would avoid the copies, but the imports would still need
 // rewriting, and the repository would have to require the library.
 //
-// The table [editions] lists how the course's tests differ from year to year.
+// Package syllabus describes the labs, and how the course's tests differ from year to year.
 //
 // # The labs since 2025
 //

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // ErrNoRepo is returned by [Open] if a directory contains no code for the course.
@@ -38,7 +39,8 @@ func Open(dir string) (*Repo, error) {
 	// A standalone module in a directory such as "myraft" is a separate project. Don't open a
 	// repository that happens to enclose it.
 	lab := LabOf(dir)
-	if IsLab(lab) && IsStandaloneModule(dir, lab) && !strings.HasPrefix(filepath.Base(dir), lab) {
+	isModule := syllabus.Of(lab).TakesCourseCode() && IsStandaloneModule(dir, lab)
+	if isModule && !strings.HasPrefix(filepath.Base(dir), lab) {
 		return nil, ErrNoRepo
 	}
 
@@ -124,13 +126,11 @@ func FindLabsDirs(root string) []string {
 	return found
 }
 
-// markerPackages are the packages by which a course repository is recognized.
-var markerPackages = []string{"raft", "raft1", "kvraft", "shardkv", "mr", "kvsrv", "kvsrv1"}
-
-// containsLab reports whether one of the markerPackages is directly in dir.
+// containsLab reports whether dir directly has one of the labs that mark a course repository.
 func containsLab(dir string) bool {
-	return slices.ContainsFunc(markerPackages, func(name string) bool {
-		return hasSources(filepath.Join(dir, name))
+	has := func(name string) bool { return name != "" && hasSources(filepath.Join(dir, name)) }
+	return slices.ContainsFunc(syllabus.Labs, func(lab syllabus.Lab) bool {
+		return lab.Code.MarksRepo && (has(lab.Name) || has(lab.Code.OtherDir))
 	})
 }
 
@@ -152,7 +152,7 @@ func IsLabsDir(dir, workDir string) bool {
 // PackageDir returns the directory of a lab's package within labsDir. It returns "" if there is no
 // such package, or if labsDir does not look like a course repository.
 func PackageDir(labsDir, lab string) string {
-	if !IsLab(lab) {
+	if !syllabus.Of(lab).TakesCourseCode() {
 		return ""
 	}
 	repo := &Repo{dir: labsDir}
@@ -161,10 +161,10 @@ func PackageDir(labsDir, lab string) string {
 		return pkgDir
 	}
 
-	// A submission may consist of a single lab that is not among the markerPackages.
-	isNewerLabInPlace := IsLabSince2024(lab) &&
-		pkgDir == filepath.Join(labsDir, ExpectedLabDir(lab))
-	if lab == "shardctrler" || isNewerLabInPlace {
+	// A submission may consist of a single lab that marks no repository.
+	spec := syllabus.Of(lab)
+	isInPlace := !spec.IsNested() || pkgDir == filepath.Join(labsDir, spec.Dir())
+	if isInPlace {
 		return pkgDir
 	}
 	return ""
@@ -174,7 +174,7 @@ func PackageDir(labsDir, lab string) string {
 // "".
 func LabPackageName(dir string) string {
 	for _, file := range parseDir(dir) {
-		if IsLab(file.Name.Name) {
+		if syllabus.Of(file.Name.Name).TakesCourseCode() {
 			return file.Name.Name
 		}
 	}

@@ -6,30 +6,17 @@ import (
 	"go/types"
 	"path/filepath"
 	"slices"
-)
 
-// A harnessBehavior is a detail in which the course's test harness differs between years.
-// Students' code may depend on such details, so the suites imitate them. Each value is the name of
-// a constant in package raft/rafttest/adapt, which has the full description.
-type harnessBehavior string
-
-const (
-	readsDuringMake harnessBehavior = "ReadsDuringMake" // applyCh is read before Make returns
-	noCondInstall   harnessBehavior = "NoCondInstall"   // CondInstallSnapshot is never called
-	acceptsRepeats  harnessBehavior = "AcceptsRepeats"  // a command may be applied twice
-	acceptsResuming harnessBehavior = "AcceptsResuming" // a restart need not replay commands
-	acceptsTermZero harnessBehavior = "AcceptsTermZero" // the first leader may have term 0
-	laxSnapshots    harnessBehavior = "LaxSnapshots"    // the snapshot tests check less
-	shortLogs       harnessBehavior = "ShortLogs"       // Raft's state has a tighter size limit
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // harnessBehaviors returns the behaviors that the suite for a lab must imitate.
-func (r *Repo) harnessBehaviors(lab string) []harnessBehavior {
-	if lab == "raft" {
+func (r *Repo) harnessBehaviors(lab string) []syllabus.Behavior {
+	if syllabus.Of(lab).Kind == syllabus.Raft {
 		return r.raftHarnessBehaviors()
 	}
 	if r.requiresShortLogs(lab) {
-		return []harnessBehavior{shortLogs}
+		return []syllabus.Behavior{syllabus.ShortLogs}
 	}
 	return nil
 }
@@ -37,20 +24,20 @@ func (r *Repo) harnessBehaviors(lab string) []harnessBehavior {
 // raftHarnessBehaviors returns the behaviors of the repository's test harness for Raft.
 //
 // The year determines most behaviors. Unless the user chose the year, two are detected from
-// raft/config.go instead: readsDuringMake, which the course changed in the middle of 2021, and
-// noCondInstall, because some students add calls to CondInstallSnapshot.
-func (r *Repo) raftHarnessBehaviors() []harnessBehavior {
-	behaviors := slices.Clone(editionOf(r.Year()).raftHarness)
+// raft/config.go instead: syllabus.ReadsDuringMake, which the course changed in the middle of
+// 2021, and syllabus.NoCondInstall, because some students add calls to CondInstallSnapshot.
+func (r *Repo) raftHarnessBehaviors() []syllabus.Behavior {
+	behaviors := slices.Clone(syllabus.Edition(r.Year()).RaftHarness)
 	if r.yearIsExplicit {
 		if r.year == 2021 { // use the more lenient of that year's two versions
-			behaviors = append(behaviors, readsDuringMake)
+			behaviors = append(behaviors, syllabus.ReadsDuringMake)
 		}
 		return behaviors
 	}
 
 	config := parseFiles([]string{filepath.Join(r.Dir("raft"), "config.go")})
-	if startsReaderBeforeMake(config) && !slices.Contains(behaviors, readsDuringMake) {
-		behaviors = append(behaviors, readsDuringMake)
+	if startsReaderBeforeMake(config) && !slices.Contains(behaviors, syllabus.ReadsDuringMake) {
+		behaviors = append(behaviors, syllabus.ReadsDuringMake)
 	}
 
 	// If config.go has been deleted, assume that it called CondInstallSnapshot. Since 2025, the
@@ -58,7 +45,7 @@ func (r *Repo) raftHarnessBehaviors() []harnessBehavior {
 	configIsDeleted := len(config) == 0 && r.ApparentYear() < 2025
 	if configIsDeleted || anyFileHasIdent(config, "CondInstallSnapshot") {
 		behaviors = slices.DeleteFunc(behaviors,
-			func(b harnessBehavior) bool { return b == noCondInstall })
+			func(b syllabus.Behavior) bool { return b == syllabus.NoCondInstall })
 	}
 	return behaviors
 }
@@ -105,7 +92,7 @@ func (r *Repo) CondInstallWarning() string {
 	const method = "CondInstallSnapshot"
 	raft := parsePackage(r.Dir("raft"))
 	isImplemented := anyFileHasIdent(raft.files, method) && !raft.stubs().contains(method)
-	if !isImplemented || !slices.Contains(r.raftHarnessBehaviors(), noCondInstall) {
+	if !isImplemented || !slices.Contains(r.raftHarnessBehaviors(), syllabus.NoCondInstall) {
 		return ""
 	}
 	return fmt.Sprintf("the tests of %d never call %s, which this Raft may need; with -year 2022 "+

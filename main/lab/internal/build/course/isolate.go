@@ -83,7 +83,7 @@ func (w *moduleWriter) isolatePackage(dir string) (*isolatedPackage, error) {
 		names:           names,
 		runtimePackage:  w.processRuntimePackage(),
 		variablesOnly:   w.isolatesServers,
-		keepStartupInit: w.isolatesServers || dir != w.repo.Dir(w.lab.name),
+		keepStartupInit: w.isolatesServers || dir != w.repo.Dir(w.lab.Name),
 	}
 	for _, file := range syntax.files {
 		name := syntax.fileName(file)

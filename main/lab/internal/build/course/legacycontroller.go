@@ -2,6 +2,7 @@ package course
 
 import (
 	"go/ast"
+	"slices"
 	"strings"
 )
 
@@ -20,8 +21,9 @@ type legacyController struct {
 // detectLegacyController describes the student's shard controller. It returns nil if the lab has
 // no controller, or the controller has the final API. stubs contains the unimplemented methods.
 func (w *moduleWriter) detectLegacyController(stubs stubSet) *legacyController {
-	pkg := w.copiedPackages[w.repo.Dir("shardkv1/shardctrler")]
-	if w.lab.name != "shardkv1" || pkg == nil {
+	const controller = "shardkv1/shardctrler"
+	pkg := w.copiedPackages[w.repo.Dir(controller)]
+	if pkg == nil || !slices.Contains(w.lab.Code.Companions, controller) {
 		return nil
 	}
 

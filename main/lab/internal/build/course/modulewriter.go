@@ -4,6 +4,8 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // Names in the temporary module. The package comment shows its layout.
@@ -28,9 +30,9 @@ type moduleWriter struct {
 	outDir string // the root of the temporary module
 
 	// Exactly one of these three fields is set. It says what the module runs.
-	lab          labSpec // the library's suite for this lab; see [Repo.Write]
-	repoTestsDir string  // the repository's tests in this directory; see [Repo.WriteRepoTests]
-	isRealServer bool    // a real key/value server; see [Repo.WriteServer]
+	lab          syllabus.Lab // the library's suite for this lab; see [Repo.Write]
+	repoTestsDir string       // the repository's tests here; see [Repo.WriteRepoTests]
+	isRealServer bool         // a real key/value server; see [Repo.WriteServer]
 
 	// isolatesServers gives each simulated server its own package-level variables.
 	isolatesServers bool
@@ -60,14 +62,22 @@ func newModuleWriter(repo *Repo, kit Kit, outDir string) *moduleWriter {
 // usesRepoTests reports whether the module runs the repository's own tests.
 func (w *moduleWriter) usesRepoTests() bool { return w.repoTestsDir != "" }
 
+// isMapReduce reports whether the module runs the suite for a MapReduce.
+func (w *moduleWriter) isMapReduce() bool { return w.lab.Kind == syllabus.MapReduce }
+
+// labPackages returns the lab's own package, followed by its companions.
+func (w *moduleWriter) labPackages() []string {
+	return append([]string{w.lab.Name}, w.lab.Code.Companions...)
+}
+
 // runsInRealTime reports whether the code runs outside the simulator.
 func (w *moduleWriter) runsInRealTime() bool {
-	return w.isRealServer || (w.lab.name == "mr" && w.kit.UseRealProcesses)
+	return w.isRealServer || (w.isMapReduce() && w.kit.UseRealProcesses)
 }
 
 // simulatesMapReduce reports whether the module runs a MapReduce in the simulator.
 func (w *moduleWriter) simulatesMapReduce() bool {
-	return w.lab.name == "mr" && !w.kit.UseRealProcesses
+	return w.isMapReduce() && !w.kit.UseRealProcesses
 }
 
 // sharesTypesWithSuite reports whether the copied code must use the library's versions of the

@@ -35,7 +35,7 @@ func (w *moduleWriter) socketEdits(file *ast.File) []edit.Edit {
 // which would fail in every process but the first. The flag becomes (0*os.O_EXCL), so that the
 // import of os does not become unused.
 func (w *moduleWriter) logFileEdits(file *ast.File) []edit.Edit {
-	if w.lab.name == "mr" {
+	if w.isMapReduce() {
 		return nil // a MapReduce may rely on O_EXCL for its data files
 	}
 

@@ -1,9 +1,11 @@
 package course
 
 import (
+	"path"
 	"path/filepath"
-	"strings"
+	"slices"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/gotool"
 )
 
@@ -33,8 +35,9 @@ func (r *Repo) String() string { return r.dir }
 // for the kvsrv of 2024, which shares its name with a later lab. The later lab is recognized by
 // its use of package tester1, the test harness that the course introduced in 2025.
 func (r *Repo) LibraryLabName(name string) string {
-	if name == "kvsrv" && !r.HasTester() && !r.LacksTester(name) {
-		return kvsrv2024
+	earlier := syllabus.Of(name).Predecessor().Name
+	if earlier != "" && !r.HasTester() && !r.LacksTester(name) {
+		return earlier
 	}
 	return name
 }
@@ -42,14 +45,15 @@ func (r *Repo) LibraryLabName(name string) string {
 // Dir returns the directory of a lab's package, or "" if the repository has none. The lab may also
 // be one of the subpackages of shardkv1, such as "shardkv1/shardgrp".
 func (r *Repo) Dir(lab string) string {
-	if lab == "mr" && r.IsStandaloneMapReduce() {
+	if syllabus.Of(lab).Kind == syllabus.MapReduce && r.IsStandaloneMapReduce() {
 		return r.dir
 	}
-	if r.standaloneLab != "" && r.standaloneLab == nameInCourse(lab) {
+	if r.standaloneLab != "" && r.standaloneLab == syllabus.Base(lab) {
 		return r.dir
 	}
-	if strings.HasPrefix(lab, "shardkv1/") && PackageName(r.Dir("shardkv1")) == "shardkv1" {
-		return r.Dir("shardkv1") // "lab new" merges the course's three packages into one
+	parent := path.Dir(lab)
+	if len(syllabus.Of(parent).Subpackages()) > 0 && PackageName(r.Dir(parent)) == parent {
+		return r.Dir(parent) // "lab new" merges the course's three packages into one
 	}
 
 	for _, candidate := range r.candidateDirs(lab) {
@@ -63,11 +67,12 @@ func (r *Repo) Dir(lab string) string {
 // candidateDirs returns the relative directories that may contain a lab, in order of preference.
 // The list may include empty strings.
 func (r *Repo) candidateDirs(lab string) []string {
+	otherDir := syllabus.Of(lab).Code.OtherDir
 	if r.isSuperseded(lab) {
-		return []string{alternativeDirs[lab], lab}
+		return []string{otherDir, lab}
 	}
-	candidates := []string{lab, alternativeDirs[lab]}
-	if r.standaloneLab == "shardkv" && lab == "shardctrler" {
+	candidates := []string{lab, otherDir}
+	if slices.Contains(syllabus.Of(r.standaloneLab).Code.Companions, lab) {
 		candidates = append(candidates, EarlierLabsDir+"/"+lab)
 	}
 	return candidates
@@ -76,23 +81,25 @@ func (r *Repo) candidateDirs(lab string) []string {
 // isSuperseded reports whether a directory such as raft is left over from an earlier year. That is
 // the case if the repository is from 2025 or later, and the successor raft1 is no longer a stub.
 func (r *Repo) isSuperseded(lab string) bool {
-	successor := lab + "1"
-	if alternativeDirs[lab] != successor || !r.hasPackage(lab) || !r.HasTester() {
+	spec, successor := syllabus.Of(lab), lab+"1"
+	if spec.Code.OtherDir != successor || !r.hasPackage(lab) || !r.HasTester() {
 		return false
 	}
-	spec, _ := findLabSpec(lab) // every key of alternativeDirs is a lab
 	stubs := parsePackage(filepath.Join(r.dir, successor)).stubs()
-	return !stubs.contains(spec.essentialMethod)
+	return !stubs.contains(spec.Code.Essential)
 }
 
 // LabAt returns the lab that contains the absolute directory dir, or "" if there is none. The
 // innermost lab wins, so kvraft1/rsm belongs to the lab rsm and not to kvraft1.
 func (r *Repo) LabAt(dir string) string {
 	var bestLab, bestDir string
-	for _, spec := range labSpecs {
-		labDir := r.Dir(spec.name)
+	for _, spec := range syllabus.Labs {
+		if !spec.TakesCourseCode() {
+			continue
+		}
+		labDir := r.Dir(spec.Name)
 		if gotool.IsWithin(labDir, dir) && len(labDir) > len(bestDir) {
-			bestLab = r.LibraryLabName(spec.name)
+			bestLab = r.LibraryLabName(spec.Name)
 			bestDir = labDir
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // Year returns the year of the course whose tests apply to the repository. Unless [Repo.SetYear]
@@ -20,18 +21,33 @@ func (r *Repo) Year() int {
 // SetYear makes the tests of the given year apply, regardless of the repository's files. The year
 // 0 restores automatic detection.
 func (r *Repo) SetYear(year int) error {
-	if err := CheckYear(year); err != nil {
+	if err := syllabus.CheckYear(year); err != nil {
 		return err
 	}
-	r.year = editionOf(year).year
+	r.year = syllabus.Edition(year).Year
 	r.yearIsExplicit = year != 0
 	return nil
 }
 
-// ApparentYear infers the year of the course from the repository's files. It looks for packages
-// and tests that were introduced in each year, from the newest year to the oldest. If it finds
-// none, it infers the year from the API of the student's code.
-func (r *Repo) ApparentYear() int {
+// ApparentYear infers the year of the course from the repository's files.
+func (r *Repo) ApparentYear() int { return max(r.yearOfNumbering(), r.yearOfContents()) }
+
+// yearOfNumbering returns the year since which Raft's lab has the number that its tests have in
+// the repository, or 0.
+func (r *Repo) yearOfNumbering() int {
+	raft := syllabus.Of("raft")
+	tests := r.TestNames(raft.Name)
+	for _, edition := range slices.Backward(raft.Renumberings()) {
+		if slices.Contains(tests, "TestInitialElection"+raft.PartIn(edition.Year, "2A")) {
+			return edition.Year
+		}
+	}
+	return 0
+}
+
+// yearOfContents looks for packages and tests that were introduced in each year, from the newest
+// year to the oldest. If it finds none, it infers the year from the API of the student's code.
+func (r *Repo) yearOfContents() int {
 	raftTests := r.TestNames("raft")
 	var mapReduceFiles []*ast.File // considered only if there is no Raft
 	if r.Dir("raft") == "" {
@@ -43,7 +59,7 @@ func (r *Repo) ApparentYear() int {
 		return 2026
 	case r.hasLayoutOf2025():
 		return 2025
-	case r.Dir("kvsrv") != "" || slices.Contains(raftTests, "TestInitialElection3A"):
+	case r.Dir("kvsrv") != "":
 		return 2024
 	case r.module == module5840 || hasTestWithPrefix(raftTests, "TestSnapshotInit"):
 		return 2023
@@ -58,11 +74,13 @@ func (r *Repo) ApparentYear() int {
 
 // hasLayoutOf2025 reports whether the repository has or imports a package introduced in 2025.
 func (r *Repo) hasLayoutOf2025() bool {
-	hasLock := r.standaloneLab == "lock" || r.hasPackage(alternativeDirs["lock"])
-	if hasLock || r.HasTester() || r.hasPackage("raft1") {
+	if r.HasTester() || r.hasPackage("raft1") {
 		return true
 	}
-	return slices.ContainsFunc(labSpecs, func(lab labSpec) bool { return r.LacksTester(lab.name) })
+	return slices.ContainsFunc(syllabus.Labs, func(lab syllabus.Lab) bool {
+		isHere := r.standaloneLab == lab.Name || r.hasPackage(lab.Dir())
+		return lab.Code.NeedsNoTester && isHere || lab.TakesCourseCode() && r.LacksTester(lab.Name)
+	})
 }
 
 // yearWithoutSnapshotTests infers the year of a repository that has no tests for Raft's snapshots.
@@ -101,7 +119,7 @@ func (r *Repo) HasKnownYear() bool {
 	if year := r.ApparentYear(); year != 2022 && year != 2023 {
 		return true
 	}
-	isCourseTest := func(test string) bool { return PartOf(test) != "" }
+	isCourseTest := func(test string) bool { return syllabus.PartOf(test) != "" }
 	return slices.ContainsFunc(r.TestNames("raft"), isCourseTest)
 }
 
@@ -156,6 +174,6 @@ func (r *Repo) mayBeFromOtherUniversity() bool {
 		return true
 	}
 	return slices.ContainsFunc(r.TestNames("raft"), func(test string) bool {
-		return strings.HasPrefix(test, "TestBasicAgree") && PartOf(test) == ""
+		return strings.HasPrefix(test, "TestBasicAgree") && syllabus.PartOf(test) == ""
 	})
 }

@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // ResolveArg converts a command-line argument, given in the working directory cwd, to the form
@@ -38,7 +40,7 @@ func (r *Repo) ResolveArg(cwd, arg string, repoTests bool) string {
 	}
 
 	// A single word that is not the name of a lab is a test in the working directory.
-	isBareTest := parent == "" && !IsLab(NormalizeLabName(arg))
+	isBareTest := parent == "" && !syllabus.Of(syllabus.Normalize(arg)).TakesCourseCode()
 	if current := nameOfDir(cwd); current != "" && isBareTest {
 		return current + "/" + arg
 	}

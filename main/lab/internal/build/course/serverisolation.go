@@ -44,7 +44,7 @@ var (
 // One decision covers all packages, because a package may initialize another package's variables,
 // or own the mutex that guards them.
 func (w *moduleWriter) planServerIsolation(dirs []string) contract.Message {
-	if w.lab.name == "mr" || !w.repo.expectsProcessPerServer() {
+	if w.isMapReduce() || !w.repo.expectsProcessPerServer() {
 		return contract.Message{}
 	}
 

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // A lab's package may be standalone, without a course repository around it: it may be a module
@@ -38,13 +40,12 @@ func OpenModule(dir, boundary, lab string) (*Repo, error) {
 	return repo, nil
 }
 
-// LabOf returns the name of the lab that the package in dir would implement. That is the package
-// name, with one exception: the labs kvraft and kvraft1 both use the package name kvraft, and only
-// kvraft1 imports the course's package tester1.
+// LabOf returns the name of the lab that the package in dir would implement. That is the package's
+// name, unless two labs have it: the later one then imports the course's package tester1.
 func LabOf(dir string) string {
 	name := PackageName(dir)
-	if name == "kvraft" && importsTester(dir) {
-		return "kvraft1"
+	if later := syllabus.Of(name).Code.WithTester; later != "" && importsTester(dir) {
+		return later
 	}
 	return name
 }
@@ -67,12 +68,12 @@ func DeclareCommonName(pathA, pathB string) bool {
 // package pkg because the student has none. For example, the shardkv that "lab new" creates uses
 // the library's shardctrler and raft.
 func (w *moduleWriter) usesLibraryImplementation(pkg string) bool {
-	if w.lab.since2024 || w.repo.Dir(pkg) != "" || w.repo.Dir("raft") != "" {
+	if w.lab.IsNested() || w.repo.Dir(pkg) != "" || w.repo.Dir("raft") != "" {
 		return false
 	}
 	if w.repo.standaloneLab != "" {
 		return true
 	}
-	labFiles := parseDir(w.repo.Dir(w.lab.name))
+	labFiles := parseDir(w.repo.Dir(w.lab.Name))
 	return slices.Contains(importPaths(labFiles), w.kit.ModulePath+"/"+pkg)
 }

@@ -5,6 +5,8 @@ import (
 	"go/token"
 	"maps"
 	"slices"
+
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // The course hands out skeleton code whose methods are stubs: they do nothing, or return
@@ -21,27 +23,23 @@ func (s stubSet) contains(method string) bool {
 // CheckStarted returns an error that matches [ErrMissing] if the student has not started the named
 // lab, which means that a method that every test needs is still a stub.
 func (r *Repo) CheckStarted(lab string) error {
-	spec, ok := findLabSpec(r.LibraryLabName(lab))
-	if !ok {
+	spec := syllabus.Of(r.LibraryLabName(lab))
+	if !spec.TakesCourseCode() {
 		return nil
 	}
 
-	pkg := parsePackage(r.Dir(spec.name))
+	pkg := parsePackage(r.Dir(spec.Name))
 	stubs := pkg.stubs()
-	if spec.since2024 {
-		// In these labs, the other packages that the suite needs (the companions) are part of the
-		// same assignment.
-		for _, companion := range spec.companions {
-			maps.Copy(stubs, parsePackage(r.Dir(companion)).stubs())
-		}
+	for _, subpackage := range spec.Subpackages() {
+		maps.Copy(stubs, parsePackage(r.Dir(subpackage)).stubs())
 	}
 
-	position, isStub := stubs[spec.essentialMethod]
-	if !isStub || pkg.hasAlternativeHandler(spec.essentialMethod) {
+	position, isStub := stubs[spec.Code.Essential]
+	if !isStub || pkg.hasAlternativeHandler(spec.Code.Essential) {
 		return nil
 	}
 	return missingf("%s is not written yet: %v: %s does nothing",
-		nameInCourse(spec.name), position, spec.essentialMethod)
+		syllabus.Base(spec.Name), position, spec.Code.Essential)
 }
 
 // stubs returns the package's stub methods. If several types have a method of the same name, the

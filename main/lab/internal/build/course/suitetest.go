@@ -1,6 +1,7 @@
 package course
 
 import (
+	"cmp"
 	"go/ast"
 	"go/types"
 	"path"
@@ -8,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"text/template"
+
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // This file generates the test that passes a student's constructors to one of the library's
@@ -26,10 +29,10 @@ type suiteTestData struct {
 	WrapperDecls string            // Go source for the helper functions that Constructors uses
 	Controller   *legacyController // not nil if the shard controller needs an adapter
 
-	IsSimulated bool              // whether the suite runs in the simulator, and so takes options
-	Year        int               // the year whose tests apply
-	Behaviors   []harnessBehavior // the behaviors of that year's harness to imitate
-	ExtraOption string            // Go source for one more option, or ""
+	IsSimulated bool                // whether the suite is simulated, and so takes options
+	Year        int                 // the year whose tests apply
+	Behaviors   []syllabus.Behavior // the behaviors of that year's harness to imitate
+	ExtraOption string              // Go source for one more option, or ""
 
 	RegistersOp  bool // whether the test registers the type rsm.Op with labgob
 	IsPlayground bool // whether to run the interactive browser demo instead of the suite
@@ -87,26 +90,23 @@ func (w *moduleWriter) writeSuiteTest(labPkg *parsedPackage, stubs stubSet,
 	data := &suiteTestData{
 		LibraryModule: w.kit.ModulePath,
 		SuiteImport:   w.suiteImportPath(),
-		RunFunc:       "RunCourse",
-		Constructors:  w.lab.constructors,
+		RunFunc:       cmp.Or(w.lab.Code.Run, "RunCourse"),
+		Constructors:  w.lab.Code.Constructors,
 		Controller:    w.detectLegacyController(stubs),
 		IsSimulated:   !w.runsInRealTime(),
 		Year:          w.repo.Year(),
-		Behaviors:     w.repo.harnessBehaviors(w.lab.name),
+		Behaviors:     w.repo.harnessBehaviors(w.lab.Name),
 		ExtraOption:   w.extraSuiteOption(predatesSnapshots),
 		IsPlayground:  w.kit.ForPlayground,
 	}
 
-	if w.lab.name == "mr" {
+	if w.isMapReduce() {
 		w.configureMapReduce(data, labPkg)
-	} else if w.lab.constructors2026 != "" && w.repo.UsesDaemons() {
-		data.Constructors = w.lab.constructors2026
+	} else if w.lab.Code.Constructors2026 != "" && w.repo.UsesDaemons() {
+		data.Constructors = w.lab.Code.Constructors2026
 		data.ImportsTester = true
 	}
-	if w.lab.name == "shardkv" {
-		data.RunFunc = "RunCourseMixed" // the controller and the store may use different Rafts
-	}
-	if w.lab.name == "rsm" {
+	if w.lab.Code.RegistersOp {
 		// Students may rely on the course's tests to register Op.
 		data.RegistersOp = declaredNames(labPkg.files)["Op"] && !hasCustomOpName(labPkg.files)
 	}
@@ -117,25 +117,23 @@ func (w *moduleWriter) writeSuiteTest(labPkg *parsedPackage, stubs stubSet,
 	w.addLabImports(data)
 
 	if w.kit.ForPlayground {
-		if err := w.writeRoleTable(w.repo.Dir(w.lab.name), labPkg); err != nil {
+		if err := w.writeRoleTable(w.repo.Dir(w.lab.Name), labPkg); err != nil {
 			return err
 		}
 	}
-	testFile := filepath.Join(w.outDir, w.lab.name, generatedTestFile)
+	testFile := filepath.Join(w.outDir, w.lab.Name, generatedTestFile)
 	return writeTemplate(testFile, suiteTestTemplate, data)
 }
 
 // suiteImportPath returns the import path of the package that runs the student's code.
 func (w *moduleWriter) suiteImportPath() string {
 	switch {
-	case w.lab.since2024:
-		return module5840 + "/" + w.lab.suitePackage
 	case w.kit.ForPlayground:
 		return w.kit.ModulePath + playgroundPackage
 	case w.simulatesMapReduce():
-		return w.kit.ModulePath + "/" + w.lab.suitePackage + "/lab1"
+		return w.lab.Suite + "/lab1"
 	default:
-		return w.kit.ModulePath + "/" + w.lab.suitePackage
+		return w.lab.Suite
 	}
 }
 
@@ -145,12 +143,10 @@ func (w *moduleWriter) suiteImportPath() string {
 func (w *moduleWriter) extraSuiteOption(predatesSnapshots bool) string {
 	repo := w.repo
 	switch {
-	case w.lab.name == "rsm" && (repo.UsesDaemons() || repo.Year() >= 2026):
-		return "labtest.Cannot(suite.Stops)" // since 2026, Submit need not return after a kill
-	case repo.standaloneLab == "shardkv1":
-		return "labtest.Can(suite.Retires)" // a superseded controller must terminate
-	case repo.standaloneLab == "shardctrler":
-		return "labtest.Can(suite.Unassigns)" // without groups, all shards must go to group 0
+	case w.lab.MayLack(repo.Year(), "stops"), repo.UsesDaemons() && w.lab.Optional["stops"] != "":
+		return "labtest.Cannot(suite.Stops)"
+	case repo.standaloneLab == w.lab.Name && w.lab.Code.Stricter != "":
+		return "labtest.Can(suite." + w.lab.Code.Stricter + ")"
 	case predatesSnapshots:
 		return "labtest.Cannot(suite.Snapshots)"
 	case w.simulatesMapReduce():
@@ -167,7 +163,7 @@ func (w *moduleWriter) configureMapReduce(data *suiteTestData, pkg *parsedPackag
 	data.Year = w.repo.mapReduceYear(pkg.files)
 
 	if coordinatorTakesSocket(pkg.files) {
-		data.Constructors = w.lab.constructors2026
+		data.Constructors = w.lab.Code.Constructors2026
 		if w.simulatesMapReduce() {
 			data.Constructors = strings.ReplaceAll(data.Constructors,
 				`os.Getenv("MR_SOCKET")`, "suite.Socket")
@@ -184,7 +180,7 @@ func (w *moduleWriter) configureMapReduce(data *suiteTestData, pkg *parsedPackag
 // the student has made variadic.
 func (w *moduleWriter) addLabImports(data *suiteTestData) {
 	data.LabImports = map[string]string{}
-	for _, name := range w.lab.packages() {
+	for _, name := range w.labPackages() {
 		dir := w.repo.Dir(name)
 		importPath := w.importPathOfCopy(dir)
 		pkg := w.copiedPackages[dir]

@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // testerPackage is the directory of the tester: the test harness that the course has provided
@@ -28,7 +30,7 @@ func (r *Repo) Testers(lab string) []Tester {
 	switch {
 	case !r.HasTester():
 		return []Tester{LibraryTester}
-	case r.UsesDaemons() || IsLabSince2024(lab):
+	case r.UsesDaemons() || syllabus.Of(lab).IsNested():
 		// The library's tester is required: either the repository's tester starts real processes,
 		// or the lab's suite is itself built on the library's tester.
 		return []Tester{LibraryTester, RepoTypes}

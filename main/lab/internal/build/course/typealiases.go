@@ -15,7 +15,7 @@ import (
 // "type Command = interface{}". The course's tests can call a method Start(Command) directly, but
 // the suite's interface requires Start(any).
 func commandAliasEdits(file *ast.File) []edit.Edit {
-	if file.Name.Name != "raft" {
+	if !isRaft(file.Name.Name) {
 		return nil
 	}
 

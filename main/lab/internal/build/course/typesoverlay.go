@@ -49,6 +49,6 @@ func (w *moduleWriter) writeTypesOverlay() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	overlayFile := filepath.Join(w.outDir, w.lab.name+".overlay.json")
+	overlayFile := filepath.Join(w.outDir, w.lab.Name+".overlay.json")
 	return overlayFile, writeFile(overlayFile, data)
 }

@@ -70,7 +70,7 @@ func (w *moduleWriter) mainGoMod(goVersion string) ([]byte, error) {
 	goMod = fmt.Appendf(goMod, requirementsFormat, w.kit.ModulePath, copyModule, w.kit.Dir)
 
 	replacesTester := w.kit.Tester != RepoTester && w.repo.HasTester()
-	if w.lab.since2024 || w.imports.usesNestedModule || replacesTester {
+	if w.lab.IsNested() || w.imports.usesNestedModule || replacesTester {
 		goMod = fmt.Appendf(goMod, "\nrequire %s v0.0.0\n", module5840)
 		goMod = fmt.Appendf(goMod, "\nreplace %s => %q\n", module5840, w.kit.nestedModuleDir())
 	}

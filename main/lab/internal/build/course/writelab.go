@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // A GeneratedTest describes a generated test that is ready to be built.
@@ -55,8 +56,8 @@ func (t *GeneratedTest) ReplacementNotes(compilerOutput string) string {
 // student has not started it, the error matches [ErrMissing].
 func (r *Repo) Write(outDir string, kit Kit, lab string) (*GeneratedTest, error) {
 	lab = r.LibraryLabName(lab)
-	spec, ok := findLabSpec(lab)
-	if !ok {
+	spec := syllabus.Of(lab)
+	if !spec.TakesCourseCode() {
 		return nil, missingf("the suite %s does not take code of the course", lab)
 	}
 	writer := newModuleWriter(r, kit, outDir)
@@ -89,14 +90,14 @@ func (r *Repo) Write(outDir string, kit Kit, lab string) (*GeneratedTest, error)
 		ReplacedImports:        writer.imports.replacedPaths,
 	}
 	predatesSnapshots := false
-	if lab == "raft" {
+	if spec.Kind == syllabus.Raft {
 		// Code that does not import labrpc may still compile. So the check for a certain mismatch
 		// assumes that labrpc is imported, and only the second check uses the real imports.
 		result.APIMismatch = checkRaftAPI(result.Dir, labPkg.files, true)
 		result.SuspectedAPIMismatch = checkRaftAPI(result.Dir, labPkg.files,
 			writer.imports.usesLabrpc)
 		predatesSnapshots = slices.Contains(result.UnattemptedParts, contract.Snapshots) &&
-			!r.YearHasTest("raft", "SnapshotBasic")
+			spec.MayLack(r.Year(), string(contract.Snapshots))
 	}
 	if predatesSnapshots { // snapshots were not part of the assignment, so nothing is missing
 		result.UnattemptedParts = withoutPart(result.UnattemptedParts, contract.Snapshots)
@@ -113,12 +114,12 @@ func (r *Repo) Write(outDir string, kit Kit, lab string) (*GeneratedTest, error)
 // an error if a package is missing, unless the library provides it.
 func (w *moduleWriter) labDirs() ([]string, error) {
 	var dirs []string
-	for _, pkg := range w.lab.packages() {
+	for _, pkg := range w.labPackages() {
 		if dir := w.repo.Dir(pkg); dir != "" {
 			dirs = append(dirs, dir)
 		} else if !w.usesLibraryImplementation(pkg) {
 			return nil, missingf("%s has no package %s%s",
-				w.repo, nameInCourse(pkg), w.repo.successorHint(pkg))
+				w.repo, syllabus.Base(pkg), w.repo.successorHint(pkg))
 		}
 	}
 	return dirs, nil
@@ -137,7 +138,7 @@ func (r *Repo) successorHint(lab string) string {
 // copyLab copies the lab's package and its companions, the other packages that the suite needs. It
 // returns the lab's package, and the methods of the assignment that are still stubs.
 func (w *moduleWriter) copyLab() (*parsedPackage, stubSet, error) {
-	labPkg, err := w.copyPackage(w.repo.Dir(w.lab.name))
+	labPkg, err := w.copyPackage(w.repo.Dir(w.lab.Name))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -146,7 +147,7 @@ func (w *moduleWriter) copyLab() (*parsedPackage, stubSet, error) {
 	}
 
 	stubs := labPkg.stubs()
-	for _, name := range w.lab.companions {
+	for _, name := range w.lab.Code.Companions {
 		if w.usesLibraryImplementation(name) {
 			continue
 		}
@@ -154,7 +155,7 @@ func (w *moduleWriter) copyLab() (*parsedPackage, stubSet, error) {
 		if err != nil {
 			return nil, nil, err
 		}
-		if w.lab.since2024 { // in older labs, a companion is a separate assignment
+		if slices.Contains(w.lab.Subpackages(), name) { // others are assignments of their own
 			maps.Copy(stubs, companion.stubs())
 		}
 	}

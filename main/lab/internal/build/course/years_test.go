@@ -8,6 +8,8 @@ import (
 	"testing/fstest"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // repoWith returns a repository with a Raft that has snapshots, and with one more file.
@@ -48,20 +50,21 @@ func TestYear(t *testing.T) {
 		require.Equal(t, c.year >= 2021, r.SkipReason("kvraft", "TestSpeed3B") == "")
 		require.Empty(t, r.SkipReason("raft", "TestManyElections2A"))
 		require.True(t, r.YearHasTest("raft", "TestPersist12C"))
-		require.Equal(t, c.year < 2021, slices.Contains(r.raftHarnessBehaviors(), readsDuringMake))
+		require.Equal(t, c.year < 2021,
+			slices.Contains(r.raftHarnessBehaviors(), syllabus.ReadsDuringMake))
 	}
 }
 
 func TestTesterOfTheRepositoryDecides(t *testing.T) {
 	early := repoWith(t, "raft/config.go", "func start1() { go read(); rf := Make() }")
-	require.Contains(t, early.raftHarnessBehaviors(), readsDuringMake)
+	require.Contains(t, early.raftHarnessBehaviors(), syllabus.ReadsDuringMake)
 	late := repoWith(t, "raft/config.go", "func start1() { rf := Make(); go read() }")
-	require.NotContains(t, late.raftHarnessBehaviors(), readsDuringMake)
+	require.NotContains(t, late.raftHarnessBehaviors(), syllabus.ReadsDuringMake)
 	late.year = 2023
-	require.Contains(t, late.raftHarnessBehaviors(), noCondInstall)
+	require.Contains(t, late.raftHarnessBehaviors(), syllabus.NoCondInstall)
 	calls := repoWith(t, "raft/config.go", "func read() { rf.CondInstallSnapshot() }")
 	calls.year = 2023
-	require.NotContains(t, calls.raftHarnessBehaviors(), noCondInstall)
+	require.NotContains(t, calls.raftHarnessBehaviors(), syllabus.NoCondInstall)
 }
 
 func TestUncalledCondInstallSnapshot(t *testing.T) {

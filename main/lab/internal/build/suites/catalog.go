@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/gotool"
 )
 
@@ -164,21 +165,11 @@ func (c *Catalog) newLibrarySuite(pkg gotool.Package) Suite {
 //	6.5840/kvsrv1                kvsrv
 //	6.5840/kvsrv1/lock           lock
 //
-// Name clashes are resolved by fixed rules, so that a lab keeps its name in a source tree that
-// lacks the other labs.
+// A lab of the course has its name in any source tree, also in one that lacks the other labs.
 func labName(importPath string) string {
-	rel, isNested := strings.CutPrefix(importPath, NestedModule+"/")
-	if !isNested {
-		rel = strings.TrimPrefix(importPath, Module+"/")
-		return strings.TrimPrefix(rel, "main/agreement/")
+	if lab := syllabus.WithReference(importPath); lab.Name != "" {
+		return lab.Name
 	}
-
-	if rel == "kvsrv" {
-		return "kvsrv2024" // "kvsrv" is the name of its successor, kvsrv1
-	}
-	short := strings.TrimSuffix(path.Base(rel), "1")
-	if short == "raft" || short == "kvraft" || short == "shardkv" {
-		return rel // the short name belongs to a lab of the main module
-	}
-	return short
+	_, rel, _ := strings.Cut(importPath, "/")
+	return strings.TrimPrefix(rel, "main/agreement/")
 }

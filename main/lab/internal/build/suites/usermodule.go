@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/gotool"
 )
 
@@ -59,8 +60,8 @@ func (c *Catalog) ResolveInUserModule(ctx context.Context, root, cwd, arg string
 
 // parseUserArg returns the import paths of the suites that arg selects, and the scenario in arg.
 func (c *Catalog) parseUserArg(arg string) (suiteImports []string, scenario string) {
-	// Since 2025, the course calls the raft lab "raft1".
-	for _, spelling := range []string{arg, strings.Replace(arg, "raft1", "raft", 1)} {
+	name, _, _ := strings.Cut(arg, "/")
+	for _, spelling := range []string{arg, syllabus.Base(name) + arg[len(name):]} {
 		if lab, scenario, ok := cutSuiteName(c.Labs, spelling); ok {
 			return []string{conformanceImportPath(lab)}, scenario
 		}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/main/lab/internal/build/course"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/instrument"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/run/runner"
@@ -16,43 +16,36 @@ import (
 
 // A feature is a piece of a lab's functionality whose code can be recognized by its identifiers.
 type feature struct {
-	name     string         // a [contract.Part], or the name of a part in the grading rubric
-	suites   []string       // the suites that test the feature
+	name     string         // as in [syllabus.Lab.Features]
 	keywords *regexp.Regexp // matches identifiers that are typical of the feature
 }
 
 // features lists the features that a partial run may leave untested.
 var features = []feature{
 	{
-		name:   "log",
-		suites: []string{"raft"},
+		name: "log",
 		// "(^|[^d])entr" matches "entry" and "entries", but not AppendEntries, which elections
 		// need for their heartbeats.
 		keywords: regexp.MustCompile(`(?i)log|(^|[^d])entr|commit|appl|index|match|conflict`),
 	},
 	{
 		name:     "persistence",
-		suites:   []string{"raft"},
 		keywords: regexp.MustCompile(`(?i)(read|load)_?(persist|state)|restore|decode`),
 	},
 	{
 		name:     "snapshots",
-		suites:   []string{"raft", "rsm", "kvraft", "kvraft1", "shardkv", "shardkv1"},
 		keywords: regexp.MustCompile(`(?i)snap|compact|include|maxraft`),
 	},
 	{
 		name:     "disk",
-		suites:   []string{"pow"},
 		keywords: regexp.MustCompile(`(?i)disk|load|restore`),
 	},
 	{
 		name:     "difficulty",
-		suites:   []string{"pow"},
 		keywords: regexp.MustCompile(`(?i)retarget|difficulty`),
 	},
 	{
 		name:     "payments",
-		suites:   []string{"pow"},
 		keywords: regexp.MustCompile(`(?i)tx|transaction|pay|balance|pool|submit`),
 	},
 }
@@ -84,7 +77,7 @@ func newScope(tallies []*runner.Tally) scope {
 	}
 
 	for _, f := range features {
-		inSuite := slices.Contains(f.suites, job.Scenario.Suite)
+		inSuite := slices.Contains(syllabus.Of(job.Scenario.Suite).Features, f.name)
 		if inSuite && !slices.ContainsFunc(tallies, f.isTestedBy) {
 			s.untested = append(s.untested, f)
 		}
@@ -115,7 +108,7 @@ func (s scope) contains(block instrument.Block) bool {
 // raft, raft1 or shardmaster.
 func isNamedAfterLab(dir string) bool {
 	name := strings.TrimSuffix(filepath.Base(dir), "1")
-	return course.IsLab(course.NormalizeLabName(name))
+	return syllabus.Of(syllabus.Normalize(name)).TakesCourseCode()
 }
 
 // mentionsUntestedFeature reports whether code contains a keyword of an untested feature.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/grade"
@@ -130,7 +131,8 @@ func (v *Verdict) secondOpinion(out screen.Screen, tally *runner.Tally) (grade.O
 // test would fail. lab cannot simulate that test, because the test starts real processes.
 func estimateMapReduceOpinion(out screen.Screen, tally *runner.Tally) (grade.Opinion, bool) {
 	job := tally.Job
-	if job.Scenario.Suite != "mr" || !job.Scenario.Course || job.Binary.CodeDir == "" {
+	isMapReduce := syllabus.Of(job.Scenario.Suite).Kind == syllabus.MapReduce
+	if !isMapReduce || !job.Scenario.Course || job.Binary.CodeDir == "" {
 		return grade.Opinion{}, false
 	}
 

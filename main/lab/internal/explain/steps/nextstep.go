@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/run/runner"
 )
@@ -23,23 +24,6 @@ type Module struct {
 
 	// CanBeBaseOf reports whether the given lab can be built on this module. The field may be nil.
 	CanBeBaseOf func(lab string) bool
-}
-
-// nextLab maps each lab to its successor in main/docs/labs.md.
-var nextLab = map[string]string{
-	"mr":       "kvsrv",
-	"kvsrv":    "lock",
-	"lock":     "raft1",
-	"raft1":    "rsm",
-	"rsm":      "kvraft1",
-	"kvraft1":  "shardkv1",
-	"shardkv1": "pow",
-
-	// The labs with the course's API of 2022.
-	"raft":        "kvraft",
-	"kvraft":      "shardctrler",
-	"shardctrler": "shardkv",
-	"shardkv":     "pow",
 }
 
 // Print prints the overview of all steps, and tells the learner what to do next.
@@ -183,7 +167,8 @@ func printFinished(out screen.Screen, module Module) {
 		command := out.Pasteable("lab run -compare")
 		fmt.Fprintln(out, out.Say("  your code beside our solutions: %s", command))
 	}
-	next, hasNext := nextLab[module.Lab]
+	next := syllabus.Of(module.Lab).Next
+	hasNext := next != ""
 	if hasNext {
 		command := out.Pasteable(newLabCommand(module, next))
 		fmt.Fprintln(out, out.Say("  the next lab: %s", command))

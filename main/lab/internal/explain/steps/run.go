@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/learn/skeleton"
 	"6.824/main/lab/internal/run/runner"
 )
@@ -92,7 +93,8 @@ func (p *Progress) isStarted(part *skeleton.Part) bool {
 	for feature, i := range p.introducedAt {
 		s := p.steps[i]
 		// A service gets persistence from its Raft, without any work by the learner.
-		isInherited := feature == contract.Persistence && s.scenarios[0].Suite != "raft"
+		isInherited := feature == contract.Persistence &&
+			syllabus.Of(s.scenarios[0].Suite).Kind != syllabus.Raft
 		if s.part == part && !isInherited && !s.needsUnimplementedFeature() {
 			return true
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/learn/skeleton"
 	"6.824/main/lab/internal/run/runner"
@@ -199,7 +200,8 @@ func TestUntouched(t *testing.T) {
 		dir := filepath.Join(t.TempDir(), lab)
 		require.NoError(t, skeleton.Write(lab, dir, "../../../../.."))
 		require.True(t, Untouched(dir, lab), lab)
-		require.Equal(t, lab != "pow", slices.Contains(skeleton.Labs(), nextLab[lab]), lab)
+		require.Equal(t, lab != "pow", slices.Contains(skeleton.Labs(), syllabus.Of(lab).Next),
+			lab)
 
 		more := filepath.Join(dir, "more")
 		require.NoError(t, os.Mkdir(more, 0o755))

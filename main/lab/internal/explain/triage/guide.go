@@ -7,6 +7,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/suites"
@@ -58,7 +59,7 @@ func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (*Gui
 	}
 
 	courseDir := filepath.Join(catalog.Root, workspace.CourseMapReduceDir)
-	if suite == "mr" && home.IsDir(courseDir) {
+	if syllabus.Of(suite).Kind == syllabus.MapReduce && home.IsDir(courseDir) {
 		guide.courseDir = courseDir
 		guide.courseMutants, err = mutants.Load(filepath.Join(courseDir, "src", "mr"))
 		if err != nil {
@@ -72,7 +73,7 @@ func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (*Gui
 	}
 
 	// A service can also fail because of a mistake in its underlying Raft.
-	if suite != "raft" {
+	if syllabus.Of(suite).Kind != syllabus.Raft {
 		raftHints, err := hints.Load(lang, filepath.Join(catalog.Root, raftHintsDir))
 		if err != nil {
 			return nil, err

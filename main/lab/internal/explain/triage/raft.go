@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
@@ -30,9 +31,6 @@ const (
 	raftLimitTotal   = 5 * time.Second
 )
 
-// raftServiceSuites lists the suites whose services run on a Raft.
-var raftServiceSuites = []string{"kvraft", "shardctrler", "shardkv", "rsm", "kvraft1", "shardkv1"}
-
 // CheckUnderlyingRaft notes in the failure report of a service whether the learner's Raft passes
 // the course's Raft tests. It uses the Raft results in tallies if there are any, and otherwise
 // runs the tests for a few seconds.
@@ -41,7 +39,7 @@ func CheckUnderlyingRaft(ctx context.Context, f runner.FailedSeed, tallies []*ru
 	defer recoverIntoReport(f)
 
 	job := f.Tally.Job
-	if !slices.Contains(raftServiceSuites, job.Scenario.Suite) || f.Class == runner.Race {
+	if syllabus.Of(job.Scenario.Suite).Kind != syllabus.ServiceOnRaft || f.Class == runner.Race {
 		return
 	}
 
@@ -58,7 +56,8 @@ func CheckUnderlyingRaft(ctx context.Context, f runner.FailedSeed, tallies []*ru
 	}
 
 	raftTallies := slices.DeleteFunc(slices.Clone(tallies), func(t *runner.Tally) bool {
-		return t.Job.Scenario.Suite != "raft" || !t.Job.Scenario.Course || t.Done == 0
+		isRaft := syllabus.Of(t.Job.Scenario.Suite).Kind == syllabus.Raft
+		return !isRaft || !t.Job.Scenario.Course || t.Done == 0
 	})
 	if len(raftTallies) == 0 {
 		meter := progress.StartTask(out, out.Say("testing your Raft alone"))

@@ -7,13 +7,14 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/run/runner"
@@ -75,7 +76,7 @@ func SecondOpinions(ctx context.Context, subject *workspace.Subject, tallies []*
 // needsSecondOpinion reports whether a scenario's failure implies that the course's original test
 // fails too, and that test can run in the simulator.
 func needsSecondOpinion(tally *runner.Tally) bool {
-	if tally.Job.Scenario.Suite == "mr" {
+	if syllabus.Of(tally.Job.Scenario.Suite).Kind == syllabus.MapReduce {
 		return false // The original MapReduce tests start processes, which cannot be simulated.
 	}
 	failsOnlyExtraChecks := tally.IsBeyondCourse()
@@ -91,13 +92,13 @@ func findOriginalTest(scenario string, tests []string) string {
 		return scenario
 	}
 
-	wantLetter := course.PartLetter(scenario)
+	wantLetter := partLetter(scenario)
 	var sameLetter, missingLetter []string
 	for _, test := range tests {
-		if !course.SameTest(test, scenario) {
+		if syllabus.Stem(test) != syllabus.Stem(scenario) {
 			continue
 		}
-		letter := course.PartLetter(test)
+		letter := partLetter(test)
 		if letter == wantLetter {
 			sameLetter = append(sameLetter, test)
 		} else if letter == "" || wantLetter == "" {
@@ -267,4 +268,9 @@ func (r *repoTester) unconfirmed(format string, args ...any) grade.Opinion {
 // separate process for each server.
 func mayBeSimulatorArtifact(f *runner.Failure) bool {
 	return f.Frozen() || f.Undecided() || f.Class == runner.Memory || f.Check == contract.Modelled
+}
+
+// partLetter returns the letter of the part in a test's name, such as "B" for TestBackup2B, or "".
+func partLetter(test string) string {
+	return strings.TrimLeft(syllabus.PartOf(test), "0123456789")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/course"
 )
 
@@ -20,8 +21,8 @@ func (c *Copy) arrangeLoosePackages(labs []string) error {
 		}
 
 		var err error
-		if course.IsLab(lab) {
-			err = c.movePackage(dir, path.Join(dir, "src", course.ExpectedLabDir(lab)))
+		if syllabus.Of(lab).TakesCourseCode() {
+			err = c.movePackage(dir, path.Join(dir, "src", syllabus.Of(lab).Dir()))
 		} else {
 			goMod := "module example.com/" + lab + "\n\ngo 1.27\n"
 			err = c.writeFile(path.Join(dir, "go.mod"), strings.NewReader(goMod))
@@ -42,7 +43,8 @@ func belongsToNewerLab(dir, lab string) bool {
 	}
 	// A genuine older lab in a folder named after it would have been found without rearranging. So
 	// such a folder must be a subpackage of a newer lab, such as shardkv1/shardctrler.
-	return path.Base(dir) == lab && course.IsLab(lab) && !course.IsLabSince2024(lab)
+	return path.Base(dir) == lab && syllabus.Of(lab).TakesCourseCode() &&
+		!syllabus.Of(lab).IsNested()
 }
 
 // movePackage moves all files except archives from srcDir to destDir. Files in subdirectories are

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/course"
 )
 
@@ -70,8 +71,8 @@ func (c *Copy) findVersions(lab string) []Code {
 			versions = append(versions, Code{Dir: dir, IsModule: true})
 			continue
 		}
-		if path.Base(dir) == "shardkv1" { // shardkv1/shardctrler is not the shardctrler lab.
-			continue
+		if len(syllabus.Of(path.Base(dir)).Subpackages()) > 0 {
+			continue // shardkv1/shardctrler is not the shardctrler lab.
 		}
 		packageDir := course.PackageDir(c.diskPath(dir), lab)
 		if packageDir != "" && !course.IsStandaloneModule(packageDir, lab) {

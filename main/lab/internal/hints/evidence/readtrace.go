@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rafttest/names"
 )
@@ -17,7 +18,7 @@ import (
 // course. The analysis does not apply to a Raft with leases, pipelining or membership changes,
 // such as this library's.
 func (a *analysis) readRaftHistories() []*serverHistory {
-	if a.Header.Suite != "raft" || !a.hasMessageContents() {
+	if syllabus.Of(a.Header.Suite).Kind != syllabus.Raft || !a.hasMessageContents() {
 		return nil
 	}
 	a.readEvents()

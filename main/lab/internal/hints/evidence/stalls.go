@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -38,6 +39,7 @@ func stallsAreEvidence(t *trace.Trace) bool {
 	// Pausing a MapReduce worker causes a failure only at one exact point of its execution. A
 	// stall may then survive shrinking merely because removing it would shift that timing.
 	isPause := func(e trace.Event) bool { return e.Kind == trace.KindPause }
-	hasPausedWorker := t.Header.Suite == "mr" && slices.ContainsFunc(t.Events, isPause)
+	isMapReduce := syllabus.Of(t.Header.Suite).Kind == syllabus.MapReduce
+	hasPausedWorker := isMapReduce && slices.ContainsFunc(t.Events, isPause)
 	return !hasPausedWorker
 }

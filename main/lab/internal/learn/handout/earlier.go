@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/bundle"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/home"
@@ -19,23 +20,19 @@ import (
 // store on their own Raft. The solutions are copied into the module, so that the module is
 // complete when it is cloned or submitted.
 
+// prerequisites returns the labs whose solutions the skeleton of lab imports.
+func prerequisites(lab string) []string { return syllabus.Of(lab).BuildsOn }
+
 // referenceImports maps each lab that a student's solution can replace to the import path of our
 // reference solution.
-var referenceImports = map[string]string{
-	"raft":        "6.824/raft",
-	"shardctrler": "6.824/shardctrler",
-	"raft1":       "6.5840/raft1",
-	"rsm":         "6.5840/kvraft1/rsm",
-}
-
-// prerequisites maps a lab to the labs whose solutions its skeleton imports.
-var prerequisites = map[string][]string{
-	"kvraft":      {"raft"},
-	"shardctrler": {"raft"},
-	"shardkv":     {"raft", "shardctrler"},
-	"rsm":         {"raft1"},
-	"kvraft1":     {"rsm"},
-	"shardkv1":    {"rsm"},
+func referenceImports() map[string]string {
+	imports := map[string]string{}
+	for _, lab := range syllabus.Labs {
+		for _, earlier := range lab.BuildsOn {
+			imports[earlier] = syllabus.Of(earlier).Reference()
+		}
+	}
+	return imports
 }
 
 // EarlierSolutions holds a student's solutions of earlier labs. They are read from one module, the
@@ -66,7 +63,7 @@ func ReadEarlier(sourceDir, lab, targetDir string) (*EarlierSolutions, error) {
 	if earlier.sourcePath == "" || earlier.sourceLab == "" {
 		return nil, contract.Errorf("%s is not a module that lab new has begun", sourceDir)
 	}
-	if prerequisites[lab] == nil {
+	if prerequisites(lab) == nil {
 		return nil, contract.Errorf("%s builds on no other lab's code: leave out -from", lab)
 	}
 	if err := earlier.readPrerequisites(lab, targetDir); err != nil {
@@ -74,14 +71,14 @@ func ReadEarlier(sourceDir, lab, targetDir string) (*EarlierSolutions, error) {
 	}
 	if len(earlier.solutions) == 0 {
 		return nil, contract.Errorf("%s builds on %s, but %s is your %s", lab,
-			strings.Join(prerequisites[lab], ", "), sourceDir, earlier.sourceLab)
+			strings.Join(prerequisites(lab), ", "), sourceDir, earlier.sourceLab)
 	}
 	return earlier, nil
 }
 
 // readPrerequisites recursively adds the source's solutions of lab's prerequisites to e.solutions.
 func (e *EarlierSolutions) readPrerequisites(lab, targetDir string) error {
-	for _, prerequisite := range prerequisites[lab] {
+	for _, prerequisite := range prerequisites(lab) {
 		dir := e.sourceDir
 		if prerequisite != e.sourceLab {
 			dir = solutionDir(e.sourceDir, prerequisite)
@@ -113,7 +110,7 @@ func (e *EarlierSolutions) CopyTo(targetDir string) error {
 	// Find the labs for which the target has a copy already, or is about to get one.
 	copies := map[string]*solutionCopy{}
 	var redirects []string // pairs of a reference's import path and its replacement
-	for lab, reference := range referenceImports {
+	for lab, reference := range referenceImports() {
 		existing, err := readSolutionCopy(solutionDir(targetDir, lab))
 		if err != nil {
 			return err

@@ -16,9 +16,9 @@ import (
 
 func TestBuildsOnFitsTheSkeletons(t *testing.T) {
 	for _, lab := range skeleton.Labs() {
-		for other, path := range referenceImports {
+		for other, path := range referenceImports() {
 			require.Equal(t, strings.Contains(skeleton.Code(lab), `"`+path+`"`),
-				slices.Contains(prerequisites[lab], other), "%s on %s", lab, other)
+				slices.Contains(prerequisites(lab), other), "%s on %s", lab, other)
 		}
 	}
 }

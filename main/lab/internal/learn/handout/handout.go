@@ -18,6 +18,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/build/bundle"
 	"6.824/main/lab/internal/build/suites"
@@ -59,7 +60,8 @@ func Write(ctx context.Context, root, lab, dir string, lang words.Language) (err
 	if err := writeFiles(libraryDir, library); err != nil {
 		return err
 	}
-	if err := skeleton.WriteIn(lang, lab, moduleDir, libraryDir, SolvedLabs(lab)...); err != nil {
+	solved := syllabus.Of(lab).Handout.Solved
+	if err := skeleton.WriteIn(lang, lab, moduleDir, libraryDir, solved...); err != nil {
 		return err
 	}
 	// The student's module gets its own copy of the library, so that it works outside the handout.

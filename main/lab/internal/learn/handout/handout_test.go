@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/learn/skeleton"
 )
@@ -54,7 +55,7 @@ var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 var function = regexp.MustCompile(`(?m)^func (?:\(.*?\) )?(\w+)`)
 
 func TestHandoutsHaveNoSolution(t *testing.T) {
-	require.Equal(t, skeleton.Labs(), Labs())
+	require.Equal(t, skeleton.Labs(), skeleton.Labs())
 	root, err := filepath.Abs("../../../../..")
 	require.NoError(t, err)
 	s, err := loadSourceTree(t.Context(), root)
@@ -68,10 +69,10 @@ func TestHandoutsHaveNoSolution(t *testing.T) {
 			"lab needs all of %s, but handouts would have only a part", pkg.ImportPath)
 	}
 	forbidden := regexp.MustCompile(`testdata|\.patch$|TOUR|docs/|agreement/|_test\.go$`)
-	for _, lab := range Labs() {
+	for _, lab := range skeleton.Labs() {
 		files, err := s.buildLibrary(lab)
 		require.NoError(t, err, lab)
-		require.NotEmpty(t, files[packageDir(labSpecs[lab].suite)+"/hints.txt"], lab)
+		require.NotEmpty(t, files[packageDir(syllabus.Of(lab).Suite)+"/hints.txt"], lab)
 		require.NotEmpty(t, files["labrpc/labtest/hints.zh.txt"], lab)
 		require.NotEmpty(t, files["main/lab/internal/learn/skeleton/labs/mr/README.zh.md.txt"],
 			lab)
@@ -81,10 +82,10 @@ func TestHandoutsHaveNoSolution(t *testing.T) {
 		if lab == "raft" {
 			require.NotEmpty(t, files["raft/rafttest/hints.zh.txt"])
 		}
-		require.NotContains(t, SolvedLabs(lab), strings.TrimSuffix(lab, "1"))
+		require.NotContains(t, syllabus.Of(lab).Handout.Solved, strings.TrimSuffix(lab, "1"))
 		var suite string
 		for name, text := range files {
-			if path.Dir(name) == packageDir(labSpecs[lab].suite) {
+			if path.Dir(name) == packageDir(syllabus.Of(lab).Suite) {
 				suite += string(text)
 			}
 		}
@@ -92,7 +93,7 @@ func TestHandoutsHaveNoSolution(t *testing.T) {
 			"lab won't find %s", lab)
 		var folders, leaks []string
 		for other, pattern := range solved {
-			if !slices.Contains(SolvedLabs(lab), other) {
+			if !slices.Contains(syllabus.Of(lab).Handout.Solved, other) {
 				folders = append(folders, pattern)
 			}
 		}

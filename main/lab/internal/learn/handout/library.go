@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/bundle"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/home"
@@ -68,9 +69,9 @@ func loadSourceTree(ctx context.Context, root string) (*sourceTree, error) {
 		return nil, err
 	}
 
-	patterns := []string{"./...", raftAdapterPackage + "/...", labSpecs["mr"].suite + "/..."}
-	for lab, spec := range labSpecs {
-		patterns = append(patterns, spec.suite)
+	patterns := []string{"./...", raftAdapterPackage + "/...", syllabus.Of("mr").Suite + "/..."}
+	for _, lab := range skeleton.Labs() {
+		patterns = append(patterns, syllabus.Of(lab).Suite)
 		patterns = append(patterns, findLibraryImports(skeleton.Code(lab))...)
 	}
 	// The nested module 6.5840 requires the root module, so "go list" finds the packages of both
@@ -90,7 +91,7 @@ func loadSourceTree(ctx context.Context, root string) (*sourceTree, error) {
 // buildLibrary returns the files of the library for lab: the files common to all labs, the pruned
 // packages with their hints, any playground code, and files that record the version and the lab.
 func (t *sourceTree) buildLibrary(lab string) (bundle.Files, error) {
-	spec := labSpecs[lab]
+	spec := labSpec(syllabus.Of(lab))
 	prunedFiles, err := t.labs.Prune(spec.pruneRules(skeleton.Code(lab)))
 	if err != nil {
 		return nil, err
@@ -107,11 +108,11 @@ func (t *sourceTree) buildLibrary(lab string) (bundle.Files, error) {
 		t.addHints(library, path.Dir(name))
 	}
 	for name, text := range t.files {
-		if slices.Contains(spec.playgroundDirs, path.Dir(name)) && !isTestFile(name) {
+		if slices.Contains(spec.Handout.Playground, path.Dir(name)) && !isTestFile(name) {
 			library[name] = text
 		}
 	}
-	addDiscoveryStubs(library, spec.suite)
+	addDiscoveryStubs(library, spec.Suite)
 
 	version := t.files[bundle.VersionFile]
 	library[bundle.VersionFile] = fmt.Appendf(nil, "%s+handout.%s", version, lab)

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"path/filepath"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
 	"6.824/main/lab/internal/build/bundle"
@@ -35,7 +36,8 @@ func NewModule(ctx context.Context, root, lab, dir string, lang words.Language) 
 	if err != nil {
 		return err
 	}
-	if err := skeleton.WriteIn(lang, lab, dir, root, SolvedLabs(lab)...); err != nil {
+	solved := syllabus.Of(lab).Handout.Solved
+	if err := skeleton.WriteIn(lang, lab, dir, root, solved...); err != nil {
 		return err
 	}
 	return installLibrary(dir, files)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/prune"
 	"6.824/main/lab/internal/build/suites"
 )
@@ -31,15 +32,6 @@ var compatPackages = []string{
 	"6.5840/tester1",
 }
 
-// rpcServerPackages matches, for each lab, the packages of its solution that define RPC handlers.
-// Handlers are called through reflection, so the pruner cannot see that they are used.
-var rpcServerPackages = map[string]*regexp.Regexp{
-	"raft":        regexp.MustCompile(`^6.824/raft(/consensus|/internal/.*)?$|^6.5840/raft1$`),
-	"rsm":         regexp.MustCompile(`^6.824/raft/rsm|^6.5840/kvraft1/rsm`),
-	"shardctrler": regexp.MustCompile(`^6.824/shardctrler`),
-	"kvsrv":       regexp.MustCompile(`^6.5840/kvsrv1(/srvtest/tinysrv)?$`),
-}
-
 // suiteEntryPoints lists the names in a suite that must be kept because generated tests use them.
 // Package course generates those tests.
 var suiteEntryPoints = []string{"RunCourse", "RunCourseMixed", "Snapshots", "Stops"}
@@ -50,22 +42,25 @@ func isPrunable(pkg string) bool {
 	return isUnder(pkg, suites.Module, suites.NestedModule) && !isUnder(pkg, toolPackages...)
 }
 
+// A labSpec is the lab of a handout.
+type labSpec syllabus.Lab
+
 // pruneRules returns the rules that decide which declarations the lab's handout keeps. The pruner
 // keeps the root declarations and everything reachable from them. skeletonCode is the Go source of
 // the lab's starter code.
 func (s labSpec) pruneRules(skeletonCode string) prune.Rules {
 	imports := findLibraryImports(skeletonCode)
-	if slices.Contains(s.solvedLabs, "raft") {
+	if slices.Contains(s.Handout.Solved, "raft") {
 		// A student may use Raft directly, even if the skeleton only imports package rsm.
 		imports = append(imports, "6.824/raft", "6.5840/raft1")
 	}
 
 	isRoot := func(pkg, name string) bool {
-		if pkg == s.suite {
+		if pkg == s.Suite {
 			return slices.Contains(suiteEntryPoints, name) ||
 				containsName(skeletonCode, path.Base(pkg)+"."+name)
 		}
-		if isUnder(pkg, compatPackages...) || isUnder(pkg, s.supportPackages...) {
+		if isUnder(pkg, compatPackages...) || isUnder(pkg, s.Handout.Support...) {
 			return true
 		}
 		return slices.Contains(imports, pkg) && token.IsExported(name)
@@ -84,19 +79,28 @@ func (s labSpec) keepsUncalledMethod(pkg, name string) bool {
 	if strings.HasSuffix(pkg, "test") || strings.HasPrefix(name, "Persister.") {
 		return true
 	}
-	return slices.ContainsFunc(s.solvedLabs, func(lab string) bool {
-		pattern, ok := rpcServerPackages[lab]
-		return ok && pattern.MatchString(pkg)
+	return slices.ContainsFunc(s.Handout.Solved, func(lab string) bool {
+		return matchesAny(syllabus.Of(lab).Handout.Servers, pkg)
+	})
+}
+
+// matchesAny reports whether pkg matches one of the patterns, in which a final "/..." stands for
+// a package and all below it.
+func matchesAny(patterns []string, pkg string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		root, isTree := strings.CutSuffix(pattern, "/...")
+		return pkg == root || isTree && isUnder(pkg, root)
 	})
 }
 
 // isStubbed reports whether the handout omits the body of the named function or method.
 func (s labSpec) isStubbed(pkg, name string) bool {
-	if pkg != s.suite {
+	if pkg != s.Suite {
 		return false
 	}
+	stubbed := s.Handout.Stubbed
 	receiver, _, _ := strings.Cut(name, ".")
-	return slices.Contains(s.stubbedFuncs, name) || slices.Contains(s.stubbedFuncs, receiver)
+	return slices.Contains(stubbed, name) || slices.Contains(stubbed, receiver)
 }
 
 // libraryImport matches a quoted import path in one of our two modules, such as "6.824/raft".

@@ -5,6 +5,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // An assignment is written in Markdown with directives. A directive is an HTML comment on a line
@@ -27,7 +29,9 @@ const (
 )
 
 // assignmentPath returns the path of a lab's assignment among the embedded files.
-func assignmentPath(lab string) string { return path.Join("labs", SuiteOf(lab), Readme+".txt") }
+func assignmentPath(lab string) string {
+	return path.Join("labs", syllabus.Base(lab), Readme+".txt")
+}
 
 // readAssignment reads a lab's assignment and expands its regions and includes. The only
 // directives left in the result are "check" and "see".

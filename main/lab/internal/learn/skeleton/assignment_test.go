@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/learn/playpage"
@@ -36,7 +37,7 @@ func TestAssignments(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, 1, blocks[0].headingLevel(), "it begins with its title")
 			var want, got []string
-			for _, p := range rubric[SuiteOf(lab)] {
+			for _, p := range rubric[syllabus.Base(lab)] {
 				want = append(want, p.Name)
 			}
 			for _, text := range splitSections(blocks, 2) {
@@ -203,7 +204,7 @@ func sights(t *testing.T) (all []string) {
 	}
 	dirs := map[string]string{"agreement": "main/agreement"}
 	for _, lab := range Labs() {
-		dirs[SuiteOf(lab)] = path.Dir(suiteDir(lab))
+		dirs[syllabus.Base(lab)] = path.Dir(suiteDir(lab))
 	}
 	for name, dir := range dirs {
 		text, err := tour.Read(root, dir, name)

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/suites"
 )
@@ -32,22 +33,21 @@ func Detect(moduleDir string) string {
 		if _, err := os.Stat(filepath.Join(moduleDir, lab+"_test.go")); err != nil {
 			continue
 		}
-		if lab == raft2022 {
-			return detectRaftVersion(moduleDir)
-		}
-		return lab
+		return detectVariant(moduleDir, lab)
 	}
 	return ""
 }
 
-// detectRaftVersion distinguishes the two versions of the Raft lab by their imports, because their
-// test files have the same name.
-func detectRaftVersion(moduleDir string) string {
-	code, err := os.ReadFile(filepath.Join(moduleDir, "raft.go"))
-	if err == nil && imports2025Labs(code) {
-		return raft2025
+// detectVariant returns lab, or its variant of 2025 if the code imports that year's packages. Both
+// have the same test file.
+func detectVariant(moduleDir, lab string) string {
+	code, _ := os.ReadFile(filepath.Join(moduleDir, lab+".go")) // a missing file imports nothing
+	for _, other := range Labs() {
+		if syllabus.Of(other).VariantOf == lab && imports2025Labs(code) {
+			return other
+		}
 	}
-	return raft2022
+	return lab
 }
 
 // imports2025Labs reports whether Go code imports from module 6.5840, which has the labs of 2025.

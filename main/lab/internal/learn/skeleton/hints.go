@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"regexp"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/hints"
@@ -27,7 +28,7 @@ func loadHints(lab, libraryDir string, lang words.Language) (*hints.Book, error)
 // suite among the imports of the test file in the lab's starter code. It returns "" for an unknown
 // lab.
 func suiteDir(lab string) string {
-	testCode, err := TestSource(SuiteOf(lab))
+	testCode, err := TestSource(syllabus.Base(lab))
 	if err != nil {
 		return ""
 	}

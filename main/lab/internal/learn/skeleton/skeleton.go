@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/lang/translation"
 )
@@ -85,8 +86,8 @@ func readCodeFiles(lab string, lang words.Language) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if lab == raft2025 { // both versions of the Raft lab use the same test file
-		sources = append(sources, "labs/raft/raft_test.go.txt")
+	if base := syllabus.Base(lab); base != lab { // a variant has the test file of its base
+		sources = append(sources, path.Join("labs", base, base+"_test.go.txt"))
 	}
 
 	contents := map[string][]byte{}

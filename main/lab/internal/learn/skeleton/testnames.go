@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/grade"
 )
@@ -46,7 +47,7 @@ var packageAndTest = regexp.MustCompile(`(?ms)^package (\w+).*^func (Test\w+)\(`
 
 // generateNamesFile returns the contents of [namesFile] for a lab.
 func generateNamesFile(lab string) ([]byte, error) {
-	testCode, err := TestSource(SuiteOf(lab))
+	testCode, err := TestSource(syllabus.Base(lab))
 	if err != nil {
 		return nil, err
 	}
@@ -54,8 +55,9 @@ func generateNamesFile(lab string) ([]byte, error) {
 	packageName, testFunc := match[1], match[2]
 
 	renumberingFields := ""
-	if lab == raft2025 { // its parts are 3A to 3D, but the suite's test names end in 2A to 2D
-		renumberingFields = "\n" + `Number: "3", Was: "2",`
+	base := syllabus.Of(syllabus.Base(lab))
+	if number := base.NumberIn(namingYear(lab)); number != "" {
+		renumberingFields = fmt.Sprintf("\nNumber: %q, Was: %q,", number, base.Number)
 	}
 
 	runPatterns, unsupported := resolveTestNames(lab)
@@ -78,9 +80,10 @@ func resolveTestNames(lab string) (runPatterns map[string]string, unsupported []
 
 	// Under "go test", MapReduce runs as real processes. Those tests have different names than the
 	// simulated tests in the assignment, and some simulated tests have no counterpart.
-	isMapReduce := lab == "mr"
+	isMapReduce := syllabus.Of(lab).Kind == syllabus.MapReduce
 	for _, part := range Parts(lab, words.English) {
-		runPatterns[part.DisplayName] = globsToRegexp(grade.TestsOf(SuiteOf(lab), part.Name)...)
+		runPatterns[part.DisplayName] =
+			globsToRegexp(grade.TestsOf(syllabus.Base(lab), part.Name)...)
 		for _, step := range part.Steps {
 			for _, test := range step.Tests {
 				processTest := grade.GradedName(lab, test) // differs from test only for MapReduce

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/tier"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/grade"
@@ -37,7 +38,8 @@ func TestNamesSelectTests(t *testing.T) {
 			require.NoError(t, err, "%s", out)
 			for _, part := range Parts(lab, words.English) {
 				requireSelects(t, lab, dir, part.DisplayName, func(test string) bool {
-					return part.Name == "beyond" || grade.PartOf(SuiteOf(lab), test) == part.Name
+					return part.Name == "beyond" ||
+						grade.PartOf(syllabus.Base(lab), test) == part.Name
 				})
 				for _, step := range part.Steps {
 					for _, name := range step.Tests {

@@ -35,6 +35,7 @@ import (
 	"github.com/yuin/goldmark/ast"
 	extast "github.com/yuin/goldmark/extension/ast"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/lang/translation"
 	"6.824/main/lab/internal/learn/skeleton"
 )
@@ -65,14 +66,14 @@ type assignment struct {
 // labs returns the labs that have an assignment of their own.
 func labs() []string {
 	return slices.DeleteFunc(skeleton.Labs(),
-		func(lab string) bool { return skeleton.SuiteOf(lab) != lab })
+		func(lab string) bool { return syllabus.Base(lab) != lab })
 }
 
 // readAssignment returns the assignment of a lab, with what only other editions of it say.
 func readAssignment(t *testing.T, lab string) *assignment {
 	var editions []string
 	for _, edition := range skeleton.Labs() {
-		if skeleton.SuiteOf(edition) == lab {
+		if syllabus.Base(edition) == lab {
 			text, err := skeleton.AssignmentText(edition)
 			require.NoError(t, err)
 			editions = append(editions, text)

@@ -154,8 +154,8 @@ func (m *monitor) countCall(message *labrpc.Event) {
 	m.world.FailWith(rafttest.CheckNoNeedlessSends, sim.Breach{
 		Server: message.From,
 		Fields: []*regexp.Regexp{}, // non-nil, which makes the report quote the sending code
-		Text: fmt.Sprintf("%s has made %d calls within %v, the last of them %s.",
-			message.From, maxCallsPerPoll, pollInterval, message.Method),
+		What: contract.Verbatim(fmt.Sprintf("%s has made %d calls within %v, the last of them %s.",
+			message.From, maxCallsPerPoll, pollInterval, message.Method)),
 	})
 }
 

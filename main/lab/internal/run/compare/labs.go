@@ -6,6 +6,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/figure"
+	"6.824/labrpc/labtest/syllabus"
 )
 
 // A Lab describes what is compared in one lab. The lab's suite has a scenario that measures
@@ -32,20 +33,24 @@ type row struct {
 
 // Lookup returns the lab with the given name, and reports whether it has a comparison.
 func Lookup(name string) (Lab, bool) {
-	for _, lab := range labs {
-		if lab.Name == name {
-			return lab, true
-		}
+	lab, rows := syllabus.Of(name), kvRows
+	if lab.Kind == syllabus.Raft {
+		rows = raftRows
+	} else if lab.IsSharded {
+		rows = shardedRows
 	}
-	return Lab{}, false
+	return Lab{name, lab.Small, lab.SmallTest, rows}, lab.Small != ""
 }
 
 // Names returns the comma-separated names of the labs that have a comparison.
 func Names() string {
 	var names []string
-	for _, lab := range labs {
-		names = append(names, lab.Name)
+	for _, lab := range syllabus.Labs {
+		if lab.Small != "" {
+			names = append(names, lab.Name)
+		}
 	}
+	slices.Sort(names)
 	return strings.Join(names, ", ")
 }
 
@@ -53,40 +58,6 @@ func Names() string {
 func (l Lab) label(metric figure.Figure) contract.Message {
 	i := slices.IndexFunc(l.rows, func(r row) bool { return r.figure == metric })
 	return l.rows[i].label
-}
-
-// labs lists the labs that have a comparison.
-var labs = []Lab{
-	{
-		Name:         "raft",
-		SmallPackage: "6.824/raft/rafttest/tinyraft",
-		SmallTest:    "TestTinyRaft",
-		rows:         raftRows,
-	},
-	{
-		Name:         "kvraft",
-		SmallPackage: "6.824/kvraft/kvtest/tinykv",
-		SmallTest:    "TestTinyKV",
-		rows:         kvRows,
-	},
-	{
-		Name:         "kvraft1",
-		SmallPackage: "6.5840/kvraft1/kvrafttest/tinykv",
-		SmallTest:    "TestTinyKV",
-		rows:         kvRows,
-	},
-	{
-		Name:         "shardkv",
-		SmallPackage: "6.824/shardkv/shardtest/tinyshard",
-		SmallTest:    "TestTinyShard",
-		rows:         shardedRows,
-	},
-	{
-		Name:         "shardkv1",
-		SmallPackage: "6.5840/shardkv1/shardtest/tinyshard",
-		SmallTest:    "TestTinyShard",
-		rows:         shardedRows,
-	},
 }
 
 // raftRows are the figures of Raft.

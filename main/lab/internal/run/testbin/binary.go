@@ -9,6 +9,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/instrument"
 	"6.824/main/lab/internal/run/sandbox"
 )
@@ -117,7 +118,7 @@ func (b Binary) WithFaults(faults fault.Added) Binary {
 // NameInYear returns the name of a scenario in the student's year: TestBackup2B may be
 // TestBackup3B.
 func (b Binary) NameInYear(name string) string {
-	return contract.Renumbered(name, b.LabNumber)
+	return syllabus.Renumbered(name, b.LabNumber)
 }
 
 // ReproCommand returns a shell command that runs one seed of test from anywhere in the module.

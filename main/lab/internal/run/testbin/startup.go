@@ -135,14 +135,8 @@ func innermostPID(pid int) int {
 	return pid
 }
 
-// Patterns for a dump of goroutine stacks.
-var (
-	// mainStackPattern captures the frames of the main goroutine.
-	mainStackPattern = regexp.MustCompile(`(?m)^goroutine 1 .*\n((?:.+\n)+)`)
-	// libraryFunction matches the functions of common standard packages and of the test harness.
-	libraryFunction = regexp.MustCompile(
-		`^((runtime|internal|sync|syscall|time|fmt|log|os|io|reflect|math)[./]|6\.824/labrpc)`)
-)
+// mainStackPattern captures the frames of the main goroutine in a dump of stacks.
+var mainStackPattern = regexp.MustCompile(`(?m)^goroutine 1 .*\n((?:.+\n)+)`)
 
 // describeStack says which of the user's functions the main goroutine is in, given a stack dump.
 func describeStack(dump string) string {
@@ -151,7 +145,7 @@ func describeStack(dump string) string {
 		lines := strings.Split(stack[1], "\n")
 		for i := range len(lines) - 1 {
 			frame, ok := traceback.Parse(lines[i], lines[i+1])
-			if ok && !libraryFunction.MatchString(frame.Function) {
+			if ok && frame.Owner() > traceback.Harness {
 				calls = append(calls,
 					fmt.Sprintf("%s (%s)", path.Base(frame.Function), frame.Place))
 			}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/grade"
@@ -93,6 +94,9 @@ func (s *submission) gradeLab(ctx context.Context, lab string) (*grade.Report, e
 	return report.ReplacePaths(a.localizePaths), nil
 }
 
+// spec describes the lab that is graded.
+func (a *attempt) spec() syllabus.Lab { return syllabus.Of(a.lab) }
+
 // buildAndTest builds the lab and runs its tests, within the grader's deadline. If a MapReduce
 // submission turns out not to work in the simulator, it starts over with real processes.
 func (a *attempt) buildAndTest(ctx context.Context) error {
@@ -125,7 +129,7 @@ func (a *attempt) buildAndTest(ctx context.Context) error {
 
 	// The code did something that the simulator cannot model, so no simulated result counts. Only
 	// MapReduce can start over as real processes.
-	if a.lab != "mr" {
+	if a.spec().Kind != syllabus.MapReduce {
 		return handin.Refuse("%v", unmodelled.Description)
 	}
 	*a = initialState
@@ -162,10 +166,10 @@ func (a *attempt) newReport() *grade.Report {
 // to the packages labrpc or labgob, which grading replaces with our versions, and reliance on
 // Raft's CondInstallSnapshot, which the tests never call.
 func (a *attempt) notePossibleCauses() {
-	if a.lab != "mr" { // MapReduce uses neither labrpc nor labgob.
+	if a.spec().Kind != syllabus.MapReduce { // It uses neither labrpc nor labgob.
 		a.notes = append(a.notes, a.repo.ModifiedLabrpcWarning())
 	}
-	if remark := a.repo.CondInstallWarning(); remark != "" && a.lab == "raft" {
+	if remark := a.repo.CondInstallWarning(); remark != "" && a.spec().Kind == syllabus.Raft {
 		a.remarks = append(a.remarks, remark)
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/course"
-	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/handin"
 	"6.824/main/lab/internal/run/sandbox"
 	"6.824/main/lab/internal/run/testbin"
@@ -126,7 +126,7 @@ func (a *attempt) prepareTarget() (Target, error) {
 		Sealed:        a.isGrading,
 		ProcessReason: a.processReason,
 	}
-	if !course.IsLab(a.lab) {
+	if !syllabus.Of(a.lab).TakesCourseCode() {
 		return target, a.prepareModule(target.Dir)
 	}
 
@@ -196,11 +196,10 @@ func (a *attempt) openRepo() error {
 	// go.mod.
 	a.repo.UseNewestGo = a.isGrading
 
-	// After 2024, a different lab took over the name kvsrv. The 2024 lab is the only one that this
-	// library names differently from the course.
-	isLabOf2024 := a.repo.LibraryLabName(a.lab) != a.lab
-	if isLabOf2024 && a.StrictYear && a.Year > 2024 {
-		return studentErrorf("it has the %s of 2024, not of %d", a.lab, a.Year)
+	// A later lab may have taken over the name of the one that the repository has.
+	found := syllabus.Of(a.repo.LibraryLabName(a.lab))
+	if found.Name != a.lab && a.StrictYear && a.Year > found.Until {
+		return studentErrorf("it has the %s of %d, not of %d", a.lab, found.Until, a.Year)
 	}
 	return nil
 }
@@ -210,7 +209,7 @@ func (a *attempt) configureBinary(built *BuildResult) {
 	binary := &built.Binary
 	binary.Graded = true
 	binary.Year = a.imposedYear()
-	binary.LabNumber = grade.LabNumberIn(a.namingYear(), a.lab)
+	binary.LabNumber = syllabus.Of(a.lab).NumberIn(a.namingYear())
 	binary.ReproTemplate = a.reproTemplate(built)
 	binary.CodeDir = "."
 	if a.FeedbackRoot == "" && !a.Portable { // The results stay on this machine.

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/grade/escape"
@@ -96,7 +97,8 @@ func (s *escapeSearch) searchFiles(pkg gotool.Package) (*escape.Finding, error) 
 		if err != nil {
 			return nil, err
 		}
-		if finding, err := escape.Find(path, source, s.lab == "mr"); finding != nil || err != nil {
+		isMapReduce := syllabus.Of(s.lab).Kind == syllabus.MapReduce
+		if finding, err := escape.Find(path, source, isMapReduce); finding != nil || err != nil {
 			return finding, err
 		}
 	}

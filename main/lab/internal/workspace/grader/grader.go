@@ -9,6 +9,7 @@ import (
 	"errors"
 	"time"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/charset"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
@@ -82,7 +83,7 @@ type Grader struct {
 // imposedYear returns the year whose tests every submission gets, or 0 if the year is inferred.
 func (g *Grader) imposedYear() int {
 	if g.Year == 0 && g.UseLatestYear {
-		return course.LatestYear()
+		return syllabus.LatestYear()
 	}
 	return g.Year
 }

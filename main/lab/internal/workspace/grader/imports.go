@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/suites"
@@ -17,35 +18,11 @@ import (
 // This library contains a solution to every lab. This file makes sure that a submission does not
 // simply import that solution, or any other code that was not handed in.
 
-// solutionPackages maps each lab to the packages that solve it, as patterns for [path.Match]. They
-// must not be imported, not even indirectly.
-var solutionPackages = map[string][]string{
-	"raft": {"6.824/raft", "6.824/raft/consensus", "6.824/raft/*/tiny*", "6.5840/raft1",
-		"6.824/main/agreement/*"},
-	"kvraft": {"6.824/kvraft", "6.824/kvraft/store", "6.824/kvraft/*/tiny*", "6.824/raft/rsm",
-		"6.824/shardkv/*/tiny*", "6.5840/kvraft1/*/tiny*", "6.5840/kvraft1/*/*/tiny*"},
-	"shardctrler": {"6.824/shardctrler", "6.824/shardctrler/*/tiny*"},
-	"shardkv":     {"6.824/shardkv", "6.824/shardkv/*/tiny*", "6.5840/shardkv1/shardgrp"},
-	"mr":          {"6.824/mr", "6.824/mr/tasks", "6.824/mr/shuffle", "6.824/mr/*/tiny*"},
-	"pow":         {"6.824/pow", "6.824/pow/consensus", "6.824/pow/*/tiny*"},
-	"kvsrv": {"6.5840/kvsrv", "6.5840/kvsrv1", "6.5840/kvsrv*/srvtest/tiny*",
-		"6.824/kvraft/store"},
-	"lock":    {"6.5840/kvsrv1/lock", "6.5840/kvsrv1/lock/*/tiny*"},
-	"rsm":     {"6.5840/kvraft1/rsm", "6.5840/kvraft1/rsm/*/tiny*", "6.824/raft/rsm"},
-	"kvraft1": {"6.5840/kvraft1", "6.5840/kvraft1/*/tiny*", "6.824/kvraft/store"},
-	"shardkv1": {"6.5840/shardkv1", "6.5840/shardkv1/shardctrler", "6.5840/shardkv1/shardgrp",
-		"6.5840/shardkv1/*/tiny*", "6.824/shardkv"},
-}
-
 // allowedPackages are imported by the starter code, or added by the build. They use types of our
 // solutions, but offer no way to run one.
 var allowedPackages = []string{
 	"6.5840/tester1", "6.5840/raftapi", "6.824/pow/powtest", "6.824/raft/rafttest/adapt",
 }
-
-// allowedPrerequisite maps a lab to our solution of an earlier lab that it may import, even though
-// that package shares code with a forbidden one.
-var allowedPrerequisite = map[string]string{"kvraft1": "6.5840/kvraft1/rsm"}
 
 // checkImports returns a [handin.Refusal] if the target depends on forbidden code. Otherwise it
 // returns buildErr, the error of the preceding build, which may be nil. A bad import may explain a
@@ -143,7 +120,7 @@ func importChainToSolution(
 		queue = queue[1:]
 
 		pkg := chain[len(chain)-1]
-		isAllowed := slices.Contains(allowedPackages, pkg) || pkg == allowedPrerequisite[lab]
+		isAllowed := slices.Contains(allowedPackages, pkg) || pkg == syllabus.Of(lab).MayImport
 		if isAllowed || visited[pkg] {
 			continue
 		}
@@ -158,9 +135,9 @@ func importChainToSolution(
 	return nil
 }
 
-// isSolution reports whether importPath is one of the [solutionPackages] of lab.
+// isSolution reports whether importPath is one of our solutions of lab.
 func isSolution(lab, importPath string) bool {
-	return slices.ContainsFunc(solutionPackages[lab], func(pattern string) bool {
+	return slices.ContainsFunc(syllabus.Of(lab).Solutions, func(pattern string) bool {
 		matched, _ := path.Match(pattern, importPath) // All patterns are valid.
 		return matched
 	})

@@ -2,7 +2,7 @@ package grader
 
 import (
 	"6.824/labrpc/labtest/contract"
-	"6.824/main/lab/internal/build/course"
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
@@ -64,7 +64,7 @@ func (a *attempt) isRequired(test string) bool {
 	if a.repo == nil { // Only the labs of the MIT course differ by year.
 		return true
 	}
-	return course.YearHasTest(a.year, a.lab, test) || a.Scheme.NamesExplicitly(a.lab, test)
+	return a.spec().HasTest(a.year, test) || a.Scheme.NamesExplicitly(a.lab, test)
 }
 
 // otherYearResult returns the result of a test that the graded year did not have.
@@ -88,20 +88,20 @@ func (a *attempt) unrunnableResult(scenario testbin.Scenario) grade.Test {
 		return result
 	}
 	isRequested := a.Scheme.NamesExplicitly(a.lab, scenario.Name)
-	missing := ability{lab: a.lab, name: scenario.Ability}
-	if !isRequested && missing.isOptionalIn(a.year) {
+	lab, missing := a.spec(), scenario.Ability
+	if !isRequested && lab.MayLack(a.year, missing) {
 		return otherYearResult(scenario.Name)
 	}
 
 	switch {
-	case missing == raftSnapshots:
+	case lab.Kind == syllabus.Raft && missing == "snapshots":
 		result.SetResult(grade.Unwritten, "snapshots are not written yet")
-	case missing == raftObservableDisk:
+	case lab.Kind == syllabus.Raft && missing == "disk":
 		result.SetResult(grade.Unchecked, "lab can't see the writes of its Persister")
-	case missing == powWireFormat:
+	case lab.Kind == syllabus.Ledger && missing == testbin.WireFormat:
 		result.SetResult(grade.Unwritten, "not tested for proof of work or against liars: "+
 			"the node lacks the RPCs that the skeleton of lab new pow declares")
-	case missing == rsmShutdown: // The test is required, so the result stays Unwritten.
+	case lab.Optional[missing] != "": // This year requires it, so the result stays Unwritten.
 		return result
 	case scenario.Cause == contract.NoStalls:
 		result.SetResult(grade.Unchecked, "lab can't make the code's goroutines stall")
@@ -116,27 +116,4 @@ func (a *attempt) unrunnableResult(scenario testbin.Scenario) grade.Test {
 		result.SetResult(grade.Skipped, grade.BeyondAPI)
 	}
 	return result
-}
-
-// An ability is a feature that some scenarios of a lab need. Its name is the value of
-// [contract.Scenario.Ability].
-type ability struct{ lab, name string }
-
-// The abilities whose absence is graded in a special way.
-var (
-	raftSnapshots      = ability{lab: "raft", name: "snapshots"}
-	raftObservableDisk = ability{lab: "raft", name: "disk"}
-	powWireFormat      = ability{lab: "pow", name: testbin.WireFormat}
-	rsmShutdown        = ability{lab: "rsm", name: "stops"}
-)
-
-// isOptionalIn reports whether the course requires the ability in some years, but not in year.
-func (a ability) isOptionalIn(year int) bool {
-	switch a {
-	case raftSnapshots:
-		return !course.YearHasTest(year, a.lab, "SnapshotBasic")
-	case rsmShutdown:
-		return year >= 2026 // Since then, Submit need not return after the server is killed.
-	}
-	return false
 }

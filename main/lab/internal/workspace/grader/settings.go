@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/run/testbin"
 )
@@ -32,7 +33,7 @@ func (s Settings) String() string {
 	if s.Year != 0 {
 		text += fmt.Sprintf(" year=%d", s.Year)
 	}
-	if s.Lab == "pow" {
+	if syllabus.Of(s.Lab).Kind == syllabus.Ledger {
 		// Earlier releases did not test the proof-of-work lab against dishonest nodes, yet their
 		// scheme has the same checksum. This marker keeps their results from being reused.
 		text += " liars=true"

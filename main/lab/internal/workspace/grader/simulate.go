@@ -66,7 +66,7 @@ func (a *attempt) checkScheme(built *BuildResult) error {
 	if err == nil {
 		return nil
 	}
-	if a.lab == "kvsrv" {
+	if a.spec().Predecessor().Name != "" {
 		// This lab has different tests in different years, so other submissions may have the test.
 		return fmt.Errorf("-parts: %w", err)
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/grade/handin"
@@ -140,7 +141,7 @@ func (a *attempt) checkSharedDeclarations(buildErr error, buildDir string) error
 		return nil
 	}
 	file := "common.go"
-	if a.lab == "mr" {
+	if a.spec().Kind == syllabus.MapReduce {
 		file = "rpc.go"
 	}
 	for _, undefined := range slices.Backward(a.undefinedNames(buildErr, buildDir)) {

@@ -34,13 +34,13 @@ func (w world) on(machine string, f func(*Box)) {
 }
 
 func (w world) fail(act sim.Act) {
-	w.DeclareActs(map[string]sim.Act{"": act})
+	w.DeclareAct(act)
 	w.Violate("rule", "", "wrong")
 }
 
 func (w world) stall(act sim.Act) {
 	w.Sleep(3 * time.Second)
-	w.Declare(sim.Kinds{contract.Liveness: {"rule"}})
+	w.Redeclare(sim.Check{Name: "rule", Kind: contract.Liveness})
 	w.fail(act)
 }
 
@@ -173,7 +173,7 @@ func TestARequestThatChangesAfterItWasBuilt(t *testing.T) {
 		w.on("box/a", func(b *Box) { b.Mail(w.Dial("box/a", "box/b")) })
 		w.call("Add", 1)
 		w.Sleep(2 * time.Second)
-		w.Breach(sim.Breach{Check: "rule", Server: "box/a", Fields: rows,
+		w.FailWith(sim.Check{Name: "rule"}, sim.Breach{Server: "box/a", Fields: rows,
 			Sent: &labrpc.Event{From: "box/a", Method: "Box.Read"}})
 	})
 }
@@ -346,7 +346,8 @@ func TestAWriteThatIsTooOldIsNotBlamed(t *testing.T) {
 	expect(t, "", func(w world) {
 		w.call("Add", 1)
 		w.Sleep(time.Second)
-		w.Breach(sim.Breach{Check: "rule", Server: "box/a", Fields: rows, Since: w.Now()})
+		w.FailWith(sim.Check{Name: "rule"},
+			sim.Breach{Server: "box/a", Fields: rows, Since: w.Now()})
 	})
 }
 

@@ -286,7 +286,7 @@ func TestARefusalLeadsToAPollerThatHasStopped(t *testing.T) {
 		g1/0 last ran this in the background:
 		  <-timer.C
 		  if leads {`, func(w world) {
-		w.DeclareShards(func(string) int { return 0 })
+		w.DeclareShards("g", func(string) int { return 0 })
 		w.do("client/9", Args{Op: "Freeze", Shard: 1})
 		w.on("g1/0", func(l *log) { l.Poll(false) })
 		w.begin("client/0", get)
@@ -309,7 +309,7 @@ func TestAStandstillIsFollowedToTheNextGroup(t *testing.T) {
 		  return Reply{Err: "ErrWrongGroup"}
 		  if s.Frozen {
 		  s.Frozen = true`, func(w world) {
-		assign := w.DeclareShards(func(string) int { return 1 })
+		assign := w.DeclareShards("g", func(string) int { return 1 })
 		assign(1, []int{2, 2})
 		assign(2, []int{2, 1})
 		assign(3, []int{1, 1})
@@ -337,7 +337,7 @@ func TestAWaiterOffTheChainIsNotQuoted(t *testing.T) {
 		g1/0 handled ByChannel of client/9:
 		  s.Frozen = true
 		  case "Freeze":`, func(w world) {
-		w.DeclareShards(func(string) int { return 2 })
+		w.DeclareShards("g", func(string) int { return 2 })
 		w.do("client/9", Args{Op: "Freeze", Shard: 2})
 		w.Machine("g1/1").Crash(disk.Keep)
 		w.on("g2/0", func(l *log) { l.Pull(w.Dial("g2/0", "g1/1")) })
