@@ -1,9 +1,10 @@
 // Package syllabus describes the course as data: its labs, its years, and how each year numbers
 // parts and tests. The test kit, the lab command, grading, skeletons and handouts all read it.
+// It is not a stable API.
 //
 // A lab is a row of [Labs], and what is special about it is a field of that row. An edition of the
 // course is a row of [Years]. What each part is worth is in grading's parts.yaml, which teachers
-// replace. This package is not a stable API.
+// replace.
 package syllabus
 
 import (

@@ -5,9 +5,8 @@ import (
 	"6.824/raft/rsm/rsmtest"
 )
 
-// checks has all checks that this package can report. A check that only one file makes is declared
-// in that file.
-var checks = sim.NewCheckSet(
+// These are all checks that this package can report.
+var _ = sim.NewCheckSet(
 	rsmtest.CheckOperationsAreAnswered,
 	rsmtest.CheckRaftStateStaysSmall,
 	rsmtest.CheckOperationsAreFast,

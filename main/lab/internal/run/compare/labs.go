@@ -50,7 +50,6 @@ func Names() string {
 			names = append(names, lab.Name)
 		}
 	}
-	slices.Sort(names)
 	return strings.Join(names, ", ")
 }
 
