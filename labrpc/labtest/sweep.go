@@ -31,6 +31,7 @@ func (r *runner) runPoints(verifyDeterminism bool) *result {
 			return res
 		}
 		sample := res.Figures.Sample(i, point.Value)
+		sample.Lasted = res.Virtual()
 		res.Figures = contract.Figures{Sweep: []contract.Sample{sample}}
 		if sum == nil {
 			sum = res

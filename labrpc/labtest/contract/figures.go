@@ -33,18 +33,20 @@ type Sample struct {
 	Point int    `json:"point"` // the position of Value among the values of the sweep, from 0
 	Value string `json:"value"`
 
-	Answers  string           `json:"answers,omitempty"` // as in [Figures]
-	Answered int64            `json:"answered"`
-	Median   time.Duration    `json:"median_ns"`
-	Worst    time.Duration    `json:"worst_ns"`
-	Silence  time.Duration    `json:"silence_ns"`
-	Own      map[string]int64 `json:"own,omitempty"`
+	Answers    string           `json:"answers,omitempty"` // as in [Figures]
+	Answered   int64            `json:"answered"`
+	Unanswered int64            `json:"unanswered,omitempty"`
+	Lasted     time.Duration    `json:"lasted_ns"` // the whole run; not rounded
+	Median     time.Duration    `json:"median_ns"`
+	Worst      time.Duration    `json:"worst_ns"`
+	Silence    time.Duration    `json:"silence_ns"`
+	Own        map[string]int64 `json:"own,omitempty"`
 }
 
 // Sample sums up the figures of one run, which had the given value of a sweep.
 func (f Figures) Sample(point int, value string) Sample {
 	s := Sample{Point: point, Value: value, Answers: f.Answers, Silence: twoDigits(f.Silence),
-		Own: f.Own}
+		Unanswered: f.Unanswered, Own: f.Own}
 	for _, n := range f.Latencies {
 		s.Answered += n
 	}

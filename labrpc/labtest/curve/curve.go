@@ -5,6 +5,7 @@ package curve
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -58,9 +59,10 @@ func (s Sweep) samples() (all []contract.Sample) {
 
 // columns returns the figures that some run has.
 func (s Sweep) columns() (columns []column) {
-	label, own := "", map[string]int64{}
+	label, own, unanswered := "", map[string]int64{}, false
 	for _, sample := range s.samples() {
 		label = max(label, sample.Answers)
+		unanswered = unanswered || sample.Unanswered > 0
 		maps.Copy(own, sample.Own)
 	}
 	ms := func(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
@@ -77,6 +79,17 @@ func (s Sweep) columns() (columns []column) {
 				func(s contract.Sample) (float64, bool) { return ms(s.Silence), s.Answers != "" }},
 		}
 	}
+	if unanswered {
+		columns = slices.Insert(columns, 1, column{"unanswered", contract.Say("unanswered"),
+			func(s contract.Sample) (float64, bool) {
+				return float64(s.Unanswered), s.Answers != ""
+			}})
+	}
+	// A script lasts longer with slower code, which may so answer more. Only the rates compare.
+	if label != "" && len(s.Series) > 1 {
+		columns[0] = column{label + " per second",
+			contract.Say("%s per second", contract.Term(label)), answersPerSecond}
+	}
 	for _, name := range slices.Sorted(maps.Keys(own)) {
 		columns = append(columns, column{name, contract.Term(name),
 			func(s contract.Sample) (float64, bool) {
@@ -87,8 +100,17 @@ func (s Sweep) columns() (columns []column) {
 	return columns
 }
 
-// spreadOf sums up a figure over the runs of s with one value. Of two middle runs, the lower is
-// the median.
+func answersPerSecond(s contract.Sample) (rate float64, known bool) {
+	return rounded(float64(s.Answered)/s.Lasted.Seconds(), 3), s.Answers != "" && s.Lasted > 0
+}
+
+// rounded returns a figure with at most so many significant digits.
+func rounded(figure float64, digits int) float64 {
+	figure, _ = strconv.ParseFloat(strconv.FormatFloat(figure, 'g', digits, 64), 64)
+	return figure
+}
+
+// spreadOf sums up a figure over the runs of s with one value.
 func (s Series) spreadOf(c column, value string) spread {
 	var all []float64
 	for _, sample := range s.Samples {
@@ -100,7 +122,8 @@ func (s Series) spreadOf(c column, value string) spread {
 		return spread{}
 	}
 	slices.Sort(all)
-	return spread{runs: len(all), median: all[(len(all)-1)/2], low: all[0], high: all[len(all)-1]}
+	median := rounded((all[(len(all)-1)/2]+all[len(all)/2])/2, 12)
+	return spread{runs: len(all), median: median, low: all[0], high: all[len(all)-1]}
 }
 
 // runsWith returns how many runs of s have one value.

@@ -70,7 +70,7 @@ func scenarioCells(out screen.Screen, tally *runner.Tally) []any {
 		number.Rate(tally.Rate()),
 		number.Count(tally.Messages),
 		number.Count(tally.Lost),
-		number.Count(cmp.Or(tally.Struck, tally.Faults)), // Earlier releases have only Faults.
+		number.Count(*cmp.Or(tally.Struck, &tally.Faults)), // Earlier releases have only Faults.
 	}
 }
 

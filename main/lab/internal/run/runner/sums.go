@@ -38,8 +38,8 @@ type Sums struct {
 	Faults int64 `json:"faults"`
 	// FaultsByKind breaks Faults down by the kind of fault.
 	FaultsByKind map[string]int64 `json:"hits,omitempty"`
-	// Struck is the number of the faults themselves. Earlier releases do not write it.
-	Struck int64 `json:"struck,omitempty"`
+	// Struck is the number of the faults themselves. It is nil in the files of earlier releases.
+	Struck *int64 `json:"struck,omitempty"`
 	// Figures say how the system has fared under added faults.
 	Figures contract.Figures `json:"figures,omitzero"`
 	// Counters holds the scenario's event counters, such as the number of elections.
@@ -79,8 +79,9 @@ func (s *Sums) addResult(job Job, result testbin.Result) {
 		Counters:      result.Counters,
 		MinCounters:   result.Overall,
 	})
+	seedSums.Struck = new(int64)
 	for _, n := range result.Struck {
-		seedSums.Struck += n
+		*seedSums.Struck += n
 	}
 	// result.Untried is the reason why the seed was vacuous, if it was.
 	if result.Untried != "" {
@@ -138,7 +139,9 @@ func (s *Sums) Add(other Sums) {
 	s.Messages += other.Messages
 	s.Lost += other.Lost
 	s.Faults += other.Faults
-	s.Struck += other.Struck
+	if other.Struck != nil {
+		s.Struck = new(*cmp.Or(s.Struck, new(int64)) + *other.Struck)
+	}
 	s.Figures.Add(other.Figures)
 	s.CoverageSeeds += other.CoverageSeeds
 

@@ -142,6 +142,7 @@
     - {command: lab mutants raft -generate -code ~/6.824/src -sample 40, append: -diff}
     - {command: lab mutants -generate, in: $WORK/6.824/src/raft, append: -sample 1 -diff}
     - {command: lab run mr -code DIR, replace: [DIR, $FIXTURES/mapreduce, mr, mr/TestWc]}
+    - {command: lab list mr -code DIR, replace: [DIR, $FIXTURES/mapreduce]}
 
 - name: course-2025
   append: -seeds 1
