@@ -2,7 +2,6 @@ package labtest
 
 import (
 	"encoding/json"
-	"errors"
 	"os"
 	"slices"
 	"sync"
@@ -24,24 +23,9 @@ func writeResult(t *testing.T, res *contract.Result) {
 		return
 	}
 	res.Ran = cover.Take() // the blocks of code that were executed
-	if err := appendResult(*flags.results, res); err != nil {
+	if err := seal.AppendJSON(*flags.results, res); err != nil {
 		t.Errorf("-lab.results: %v", err)
 	}
-}
-
-// appendResult appends res to a file as one line. It reopens the file for each line, so that
-// several processes can share the file and a crash loses nothing.
-func appendResult(path string, res *contract.Result) error {
-	line, err := json.Marshal(res)
-	if err != nil {
-		return err
-	}
-
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
-	if err != nil {
-		return err
-	}
-	return errors.Join(seal.WriteLine(file, string(line)), file.Close())
 }
 
 // printListed prints a line of -lab.list.

@@ -11,8 +11,11 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"sync"
 
@@ -55,6 +58,20 @@ func WriteLine(w io.Writer, line string) error {
 	}
 	_, err := io.WriteString(w, line+"\n")
 	return err
+}
+
+// AppendJSON appends value to a file as one line of JSON, with [WriteLine]. It opens the file for
+// each line, so that several processes can share the file and a crash loses nothing.
+func AppendJSON(path string, value any) error {
+	line, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	return errors.Join(WriteLine(file, string(line)), file.Close())
 }
 
 // A Checker checks the lines of one other process.

@@ -143,11 +143,11 @@ func TestMapReduceFallsBackToProcesses(t *testing.T) {
 	const why = "coordinator.go:10 imports os/exec, which has no stand-in"
 	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-jobs=1", "-seeds=2", "-v")
 	require.Contains(t, out, ": mr\nmr runs as real processes, without seeds: "+why+"\n")
-	require.Contains(t, out, "--- FAIL: wc ")
+	require.Contains(t, out, "\nFAIL mr/wc\n")
 	require.Regexp(t,
 		`not the sequential one: it has 0 lines, want \d+; sorted, line 1 is ""`, out)
 	out, _ = onCode(t, command.Failure, dir, "run", "mr", "-failfast")
-	require.Regexp(t, `\nFAIL mr/\w+\n  what (?s:.*)-failfast: .* and [1-6] failed `, out)
+	require.Regexp(t, `\nFAIL mr/[\w ]+\n  what (?s:.*)-failfast: .* and 1 failed `, out)
 	require.NotContains(t, out, "Error Trace")
 	require.LessOrEqual(t, strings.Count(out, "\n"), 25, out)
 	for _, args := range [][]string{{"run"}, {"run", "mr", "-seed=5"}} {
@@ -176,18 +176,19 @@ func TestMapReduceFallsBackToProcesses(t *testing.T) {
 func TestRealProcessesRunAgainAfterASignal(t *testing.T) {
 	tier.Long(t, buildsCode)
 	dir := mapReduce(t, "")
-	// Each job is over at once, and only that of "job count" has the right output. The
-	// coordinators of the first run, which have one parent, are killed.
+	// Each job is over at once, and only that of "job count" has the right output. The first
+	// coordinators are killed: that of the probe for MR_SOCKET, and one for each test.
 	change(t, dir, "mr/coordinator.go", `"os"`, `"os"; "strconv"; "syscall"`,
 		"c.begin(Map, len(files))", `c.begin(Exit, 0)
 		os.WriteFile("mr-out-0", []byte("a 8\n"), 0o644)`,
 		"c.serve()", fmt.Sprintf(`c.serve()
-		os.Symlink(strconv.Itoa(os.Getppid()), %[1]q)
-		if first, _ := os.Readlink(%[1]q); first == strconv.Itoa(os.Getppid()) {
-			syscall.Kill(os.Getpid(), syscall.SIGKILL)
-		}`, filepath.Join(t.TempDir(), "first")))
+		for i := 0; i < 8; i++ {
+			if os.Mkdir(%q+strconv.Itoa(i), 0o755) == nil {
+				syscall.Kill(os.Getpid(), syscall.SIGKILL)
+			}
+		}`, filepath.Join(t.TempDir(), "killed")))
 	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-processes", "-v")
-	require.Regexp(t, `(?s)FAIL: job_count .*so the tests run again.*PASS: job_count `, out)
+	require.Contains(t, out, "\nok mr/job count\n")
 }
 
 func TestProcessesErrors(t *testing.T) {

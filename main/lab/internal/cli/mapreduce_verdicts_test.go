@@ -90,7 +90,7 @@ func TestWhatOnlyARunShowsFallsBackToProcesses(t *testing.T) {
 	const why = "os.Stat of /proc/self at coordinator.go:38 is not simulated"
 	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-jobs=1", "-seeds=2", "-v")
 	require.Contains(t, out, ": mr\nmr runs as real processes, without seeds: "+why+"\n")
-	require.Contains(t, out, "--- PASS: job_count ")
+	require.Contains(t, out, "\nok mr/job count\n")
 	_, errOut := onCode(t, command.CannotRun, dir, "run", "mr/TestKills")
 	require.Regexp(t, regexp.QuoteMeta(why)+".* lab run mr -processes -code ", errOut)
 

@@ -6,11 +6,8 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 
 	"6.824/labrpc/labtest/shell"
-	"6.824/labrpc/labtest/trace"
-	"6.824/main/internal/killed"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/explain/report"
@@ -64,99 +61,57 @@ func (r *runCommand) runAsProcesses(ctx context.Context, codeDir string) error {
 		return err
 	}
 
-	tests, err := r.runProcessTests(ctx, suite, ws.Out)
-	if errors.Is(err, testbin.ErrKilledExternally) {
-		fmt.Fprintln(ws.Out, r.out.Say("a process was ended from outside, so the tests run again"))
-		// Pause backs off by attempt number, so this is its longest delay.
-		const lastRetry = killed.Attempts - 1
-		if err := killed.Pause(ctx, lastRetry); err != nil {
-			return errInterrupted
-		}
-		tests, err = r.runProcessTests(ctx, suite, ws.Out)
+	verdict := &report.ProcessVerdict{Race: r.race, Short: !r.verbose, FailFast: r.failFast,
+		Command: "lab run mr -processes -code " + shell.Path(codeDir)}
+	if r.race {
+		verdict.Command += " -race"
 	}
-	if ctx.Err() != nil {
-		return errInterrupted
-	}
-	if tests == nil {
+	if err := r.runProcessTests(ctx, suite, ws.Out, verdict); err != nil {
 		return err
 	}
-	if err != nil && !r.verbose {
-		tests.SaveOutput(ws.Traces)
-	}
-	r.printProcessVerdict(ws.Out, tests, codeDir, err)
-	if err != nil {
+	verdict.Print(ws.Out, ws.Traces)
+	if !verdict.OK() {
 		return errFailed
 	}
 	return nil
 }
 
-// printProcessVerdict prints the results of testing the MapReduce in codeDir as real processes.
-// runErr is the error with which the test binary ended.
-func (r *runCommand) printProcessVerdict(out screen.Screen, tests *report.ProcessTests,
-	codeDir string, runErr error) {
-	counts := out.Say("of the course's tests, %d passed and %d failed as real processes",
-		len(tests.Passed), len(tests.Failed))
-	if runErr == nil {
-		if !r.race {
-			fmt.Fprintln(out, report.RaceReminder(out))
-		}
-		fmt.Fprintln(out, out.Say("%s: %s", out.Paint(screen.Good, out.Say("ok")), counts))
-		return
-	}
-
-	command := "lab run mr -processes -code " + shell.Path(codeDir)
-	if r.race {
-		command += " -race"
-	}
-	if !r.verbose {
-		tests.PrintFailure(out, command)
-	}
-	status := out.Paint(screen.Bad, out.Say("FAIL"))
-	if len(tests.Failed) == 0 {
-		fmt.Fprintln(out, out.Say("the tests could not finish: %v", runErr))
-	} else if r.failFast {
-		status = out.Say("%s, stopped by -failfast", status)
-	}
-	fmt.Fprintln(out, out.Say("%s: %s", status, counts))
-}
-
-// runProcessTests runs the tests once. With -v, it prints their output as it arrives, and with
-// -failfast it ends all of them when one fails. The results are nil if the tests could not start.
+// runProcessTests runs the tests once, and adds their results to verdict.
 func (r *runCommand) runProcessTests(ctx context.Context, suite *workspace.BuiltSuite,
-	out screen.Screen) (*report.ProcessTests, error) {
+	out screen.Screen, verdict *report.ProcessVerdict) error {
 	meter := progress.StartTask(out, out.Say("running mr as real processes"))
 	defer meter.Stop()
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
 
 	// Tests that are ended early can't remove their files. The name is short, because the tests
 	// make Unix sockets below this directory.
 	tempDir, err := os.MkdirTemp("", "")
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer os.RemoveAll(tempDir)
-
 	binary := suite.Binary
 	binary.Env = append(slices.Clip(binary.Env), "TMPDIR="+tempDir)
-	// In this mode, each subtest prints its result when it ends, and not when its parent ends.
-	binary.Flags = append(slices.Clip(binary.Flags), "-test.v=test2json")
 
-	tests := &report.ProcessTests{}
-	parentTest := suite.Scenarios[0].Test
-	willRerun := false
-	err = binary.RunVerbose(ctx, parentTest, func(line string) {
-		tests.Add(line)
-		isProgress := strings.HasPrefix(line, report.FramingMark+"=== ")
-		line = trace.Printable(line)
-		// Hide the name of the parent test, and lines such as "=== RUN".
-		if r.verbose && !isProgress {
-			meter.Say("%s", strings.Replace(line, parentTest+"/", "", 1))
-		}
-		willRerun = willRerun || testbin.ReportsKill(line)
-		if r.failFast && len(tests.Failed) > 0 && !willRerun {
-			stop()
-		}
-	})
-	return tests, err
+	testCtx, stop := context.WithCancel(ctx)
+	defer stop()
+	verdict.Outcome, err = binary.RunInRealTime(testCtx, suite.Scenarios[0].Test,
+		func(result testbin.Result) {
+			if testCtx.Err() != nil {
+				return // Its processes were stopped.
+			}
+			verdict.Results = append(verdict.Results, result)
+			if r.verbose {
+				meter.Say("%s", report.FormatProcessResult(out, result))
+			}
+			if r.failFast && !result.OK {
+				stop()
+			}
+		})
+	if ctx.Err() != nil {
+		return errInterrupted
+	}
+	if testCtx.Err() != nil {
+		return nil
+	}
+	return err
 }

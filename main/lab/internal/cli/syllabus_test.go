@@ -31,7 +31,7 @@ func TestANewYearIsOneRow(t *testing.T) {
 	test := []byte(`package raft; import "testing"; func TestInitialElection7A(t *testing.T) {}`)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "src/raft/new_test.go"), test, 0o644))
 
-	out, errOut := onCode(t, command.Success, dir, "run", "7A", "-seeds=1")
+	out, errOut := onCode(t, command.Success, dir, "run", "7A", "-seeds=1", "-v")
 	require.Contains(t, out+errOut, "2099")
 	require.Regexp(t, `TestReElection7A +ok`, out)
 	out, _ = onCode(t, command.Success, dir, "run", "raft/BasicAgree7B", "-seeds=1")

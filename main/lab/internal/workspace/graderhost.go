@@ -125,6 +125,9 @@ func (h *Host) buildAsProcesses(ctx context.Context, target grader.Target, reaso
 	binary.MemoryLimit = ws.memoryLimit
 	binary.Sandbox = ws.sandbox
 	binary.Sealed = ws.sealed
+	if ws.sandbox != nil {
+		binary.Scratch = ws.sandbox.ResultDir()
+	}
 	binary.Dir = target.Repo.Dir("mr") // The code may write there, even in a sandbox.
 	return &grader.BuildResult{
 		Binary:        binary,

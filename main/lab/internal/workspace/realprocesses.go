@@ -195,7 +195,8 @@ func (ws *Workspace) buildProcesses(ctx context.Context, repo *course.Repo, modu
 		return nil, err
 	}
 	return &BuiltSuite{
-		Binary:    testbin.Binary{Path: binaryPath, Dir: ws.Scratch, Race: race},
+		Binary: testbin.Binary{Path: binaryPath, Dir: ws.Scratch, Scratch: ws.Scratch,
+			Race: race},
 		Scenarios: []testbin.Scenario{{Test: test.Test}},
 	}, nil
 }

@@ -25,7 +25,7 @@ var gate = []step{
 	command("names", 40, "make compat TESTFLAGS=-run=Names").within("compat"),
 	command("soak-share", 30, soak+" -fixed=0 -fresh=2 -plain=2 -stalls=false -for=30s",
 		"labgob", "labrpc", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
-		"main/agreement", "main/6.5840", "main/verify/internal/soak").within("soak"),
+		"main/agreement", "main/6.5840", "main/lab/soak").within("soak"),
 	command("tours", 120, longTier+"go test -count=1 -timeout 60m ./main/lab/internal/cli "+
 		"-run='^TestTours$/^(raft|kvraft|shardctrler|shardkv|mr|pow)$'",
 		"labrpc", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow").within("cli-5"),
@@ -115,7 +115,7 @@ var long = inParts([]step{
 		"go test -count=1 -timeout 60m ./main/verify/internal/checks -run=Tier -tiers",
 		"suite_test.go", "raft/testdata", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),
 	command("injected", 200, soak+" -fixed=0 -fresh=0 -settings=8",
-		"main/verify/internal/soak", "labrpc/labtest/sim", "labrpc/labtest/fault"),
+		"main/lab/soak", "labrpc/labtest/sim", "labrpc/labtest/fault"),
 	command("manual", 1750, longTier+"make test PKG=./main/verify/internal/manual",
 		"main/verify/internal/manual", "README.md", "main/docs").
 		split("Work/^(go-test|added-faults|agreement)", "Work/^(course|grading|.*module)",
@@ -188,7 +188,7 @@ func (s step) needing(check func() error) step {
 }
 
 // soak is the command that runs each scenario of each reference with many seeds.
-const soak = "go run ./main/verify/internal/soak"
+const soak = "go run ./main/lab/soak"
 
 // longTier begins the command of a step whose quick tier is in the gate.
 const longTier = tier.Variable + "=long "

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -133,6 +134,13 @@ func (s *scheduler) addResult(b *batch, result testbin.Result) {
 	if s.isInvalidated(b.state) {
 		return
 	}
+	if s.options.UntriedFails && result.OK && result.Untried != "" {
+		failure :=
+			newProcessFailure(b.job, result.Seed, contract.Untried, string(contract.Untried),
+				contract.Verbatim(result.Untried))
+		s.updateSums(b, func(sums *Sums) { sums.addAbortedSeed(b.job, failure) })
+		return
+	}
 	s.keepPage(b.job, &result)
 	s.limitTraces(b.job, &result)
 	s.updateSums(b, func(sums *Sums) { sums.addResult(b.job, result) })
@@ -157,7 +165,7 @@ func (s *scheduler) accountForTime(b *batch) (jobStopped bool) {
 	b.result.Wall = wall
 	b.state.tally.CPU += cpu
 	b.state.tally.Wall += wall
-	b.state.adaptBatchSize(b.seeds.count, wall)
+	b.state.adaptBatchSize(b.seeds.count, wall, cmp.Or(s.options.BatchTime, defaultBatchTime))
 
 	// A long wall time may be due to a busy machine, so the CPU time per seed must confirm it.
 	isSlow := b.failedSlowly && cpu > time.Duration(b.outcome.Reported)*s.options.SlowThreshold

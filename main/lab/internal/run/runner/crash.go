@@ -49,16 +49,19 @@ func crashFailure(job Job, seed int64, outcome testbin.Outcome) Failure {
 	if marker, ok := findCrashMarker(outcome.Output); ok {
 		class = marker.class
 	}
-	var status contract.Message
-	if class != Race { // The exit status adds nothing to a race report.
-		status = describeExit(outcome)
+	description := DescribeDeath(outcome)
+	if class == Race { // The exit status adds nothing to a race report.
+		description = crashExcerpt(outcome.Output)
 	}
-
-	description := contract.Join("\n", status, crashExcerpt(outcome.Output))
 	failure := newProcessFailure(job, seed, class, "", description)
 	failure.KilledEachTime = outcome.KilledEachTime
 	failure.OutOfResources = killed.Starved(outcome.Output)
 	return failure
+}
+
+// DescribeDeath says how a process ended prematurely, and quotes the output that explains it.
+func DescribeDeath(outcome testbin.Outcome) contract.Message {
+	return contract.Join("\n", describeExit(outcome), crashExcerpt(outcome.Output))
 }
 
 // describeExit says in one line how a process ended prematurely.

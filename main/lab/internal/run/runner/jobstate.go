@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// targetBatchTime is the wall time that one process should run. It is long enough to make the cost
-// of starting negligible, and short enough that no core idles for long at the end of a run.
-const targetBatchTime = 1500 * time.Millisecond
+// defaultBatchTime is the wall time that one process should run. It is long enough to make the
+// cost of starting negligible, and short enough that no core idles for long at the end of a run.
+const defaultBatchTime = 1500 * time.Millisecond
 
 // maxUnsplitSeeds is the size up to which a job runs as a single batch. Splitting such a job would
 // not save time: each process takes time to start, and runs its first seed twice to check
@@ -93,21 +93,21 @@ func (j *jobState) stop() {
 	}
 }
 
-// adaptBatchSize moves the batch size toward [targetBatchTime], given the size and the duration of
+// adaptBatchSize moves the batch size toward a target time, given the size and the duration of
 // a finished batch. It grows the size by the largest of a few factors that keeps a batch below the
 // target, and halves the size if the batch took more than twice the target.
-func (j *jobState) adaptBatchSize(seeds int, elapsed time.Duration) {
+func (j *jobState) adaptBatchSize(seeds int, elapsed, target time.Duration) {
 	if seeds < j.batchSize {
 		return // A smaller batch does not show how long the current size takes.
 	}
 	switch {
-	case elapsed < targetBatchTime/12:
+	case elapsed < target/12:
 		j.batchSize = 12 * seeds
-	case elapsed < targetBatchTime/4:
+	case elapsed < target/4:
 		j.batchSize = 4 * seeds
-	case elapsed < targetBatchTime/2:
+	case elapsed < target/2:
 		j.batchSize = 2 * seeds
-	case elapsed > 2*targetBatchTime:
+	case elapsed > 2*target:
 		j.batchSize = max(1, seeds/2)
 	}
 }

@@ -20,6 +20,13 @@ type Options struct {
 	MaxFailures int
 	// FailFast stops all jobs at the first failure, including a failure in [Job.PriorResults].
 	FailFast bool
+	// UntriedFails counts a seed as failed if it has tested too little for a verdict.
+	UntriedFails bool
+	// IsEnough, if not nil, reports whether a job needs no further batch. Its running batches
+	// go on, since a slow seed may be one that fails. Calls overlap neither each other nor Record.
+	IsEnough func(*Tally) bool
+	// BatchTime is the wall time that one process should run, if not [defaultBatchTime].
+	BatchTime time.Duration
 	// OneProcess runs all seeds of a job in a single process, unless that process crashes.
 	OneProcess bool
 

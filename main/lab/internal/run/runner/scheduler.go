@@ -101,7 +101,7 @@ func (s *scheduler) wakeWorker() {
 func (s *scheduler) leastAdvancedJob() *jobState {
 	var least *jobState
 	for _, state := range s.jobs {
-		if !state.isRunnable() {
+		if !state.isRunnable() || (s.options.IsEnough != nil && s.options.IsEnough(state.tally)) {
 			continue
 		}
 		if least == nil || state.progress() < least.progress() {

@@ -115,10 +115,10 @@ func (a *attempt) buildAndTest(ctx context.Context) error {
 		return err
 	}
 	if built.ProcessReason != "" {
-		return a.runAsProcesses(ctx, built)
+		err = a.runAsProcesses(ctx, built)
+	} else {
+		err = a.runInSimulator(ctx, built)
 	}
-
-	err = a.runInSimulator(ctx, built)
 	if errors.Is(err, testbin.ErrForged) {
 		return handin.Refuse("it has written to the file of its results")
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -15,28 +17,29 @@ import (
 
 	"6.824/labrpc/labtest/tier"
 	"6.824/labrpc/labtest/trace"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // A subject is a lab's binary, with a scenario that has no faults of its own, and one whose
 // network loses messages from the start.
 type subject struct {
-	dir, calm, lossy string
-	unit             time.Duration // both scenarios last several times as long
-	bin              binary
+	lab, calm, lossy string
+	unit             time.Duration // both scenarios, and the losses, last three times as long
+	bin              testbin.Binary
 }
 
 var subjects = []subject{
-	{dir: "raft", calm: "TestBasicAgree2B", lossy: "TestUnreliableAgree2C", unit: time.Second},
-	{dir: "kvraft", calm: "TestConcurrent3A", lossy: "TestUnreliable3A", unit: time.Second},
-	{dir: "shardctrler", calm: "TestMoveHolds", unit: time.Second},
-	{dir: "shardkv", calm: "TestChallenge1Delete", lossy: "TestUnreliable1", unit: time.Second},
-	{dir: "mr", calm: "TestWordCount", unit: 100 * time.Millisecond},
-	{dir: "pow", calm: "TestConverge", lossy: "TestLossy", unit: 30 * time.Second},
-	{dir: "main/6.5840/kvsrv1", calm: "TestReliablePut", lossy: "TestUnreliableNet",
-		unit: 10 * time.Millisecond},
-	{dir: "main/6.5840/kvraft1", calm: "TestConcurrent4B", lossy: "TestUnreliable4B",
-		unit: time.Second},
-	{dir: "main/6.5840/shardkv1", calm: "TestJoinBasic5A", unit: time.Second},
+	{lab: "raft", calm: "TestBasicAgree2B", lossy: "TestUnreliableAgree2C", unit: time.Second},
+	{lab: "kvraft", calm: "TestConcurrent3A", lossy: "TestUnreliable3A", unit: time.Second},
+	{lab: "shardctrler", calm: "TestMoveHolds", unit: time.Second},
+	{lab: "shardkv", calm: "TestChallenge1Delete", lossy: "TestUnreliable1", unit: time.Second},
+	{lab: "mr", calm: "TestWordCount", unit: 100 * time.Millisecond},
+	{lab: "pow", calm: "TestConverge", lossy: "TestLossy", unit: 30 * time.Second},
+	{lab: "kvsrv", calm: "TestReliablePut", lossy: "TestUnreliableNet",
+		unit: 100 * time.Millisecond},
+	{lab: "kvraft1", calm: "TestConcurrent4B", lossy: "TestUnreliable4B",
+		unit: 400 * time.Millisecond},
+	{lab: "shardkv1", calm: "TestJoinBasic5A", unit: time.Second},
 }
 
 // A tracedRun has the events of one seed, and the lines that describe its added faults.
@@ -47,8 +50,10 @@ type tracedRun struct {
 
 func (s subject) run(t *testing.T, test string, seed int64, faults string) (r tracedRun) {
 	dir := t.TempDir()
-	out, _ := s.bin.command(t.Context(), "-test.run=^"+test+"$", fmt.Sprint("-lab.seed=", seed),
-		"-lab.inject="+faults, "-lab.trace="+dir).CombinedOutput()
+	cmd := exec.Command(s.bin.Path, "-test.run=^"+test+"$", fmt.Sprint("-lab.seed=", seed),
+		"-lab.inject="+faults, "-lab.trace="+dir)
+	cmd.Dir, cmd.Env = s.bin.Dir, append(os.Environ(), s.bin.Env...)
+	out, _ := cmd.CombinedOutput()
 	require.NotContains(t, string(out), " broke ", faults)
 	paths, _ := filepath.Glob(filepath.Join(dir, "*.jsonl"))
 	require.Len(t, paths, 1, "%s: %s", faults, out)
@@ -80,10 +85,12 @@ func isLost(e trace.Event) bool {
 
 func TestAddedFaultsDoWhatTheySay(t *testing.T) {
 	tier.Long(t, "it builds and runs every lab")
+	ws := newWorkspace(t)
 	for i, s := range subjects {
-		t.Run(s.dir, func(t *testing.T) {
-			var err error
-			s.bin, err = build(t.Context(), "../../../..", solution{dir: s.dir}, t.TempDir())
+		t.Run(s.lab, func(t *testing.T) {
+			found, err := findSolutions(t.Context(), ws, []string{s.lab})
+			require.NoError(t, err)
+			s.bin, err = found[0].build(t.Context(), false)
 			require.NoError(t, err)
 			seed, r := int64(1+i), rand.New(rand.NewPCG(uint64(i), 0))
 			s.reportAgreesWithTrace(t, seed, r)

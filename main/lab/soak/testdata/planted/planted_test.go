@@ -10,7 +10,7 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-var suite = &labtest.Suite{Name: "planted", Scenarios: scenarios()}
+var suite = &labtest.Suite{Name: "planted", Foreign: true, Scenarios: scenarios()}
 
 func scenarios() []labtest.Scenario {
 	all := []labtest.Scenario{
@@ -26,11 +26,11 @@ func scenarios() []labtest.Scenario {
 				os.Exit(3)
 			}
 		}},
-		// Added faults stop this script, and no check of progress takes its place.
+		// For a learner, such a seed is only "not tried".
 		{Name: "TestNoVerdict", Run: func(w *sim.World) {
 			idle(w)
 			if w.Seed() == 1001 {
-				w.Violate("liveness", "", "nothing happens")
+				w.FailCheck(sim.CheckNotVacuous, "nothing happens")
 			}
 		}},
 	}

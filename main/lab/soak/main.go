@@ -1,14 +1,14 @@
-// Soak runs every scenario of every reference with many seeds. A failure is a bug in the reference,
-// or a false alarm of its suite. Run it in the root of a clone:
+// Soak runs every scenario of every reference with many seeds. A failure is a bug in the
+// reference, or a false alarm of its suite. Run it in the root of a clone:
 //
-//	go run ./main/verify/internal/soak [flags] [FOLDER...]
+//	go run ./main/lab/soak [flags] [SOLUTION...]
 //
-// Each scenario gets fixed seeds, which begin at 1, and fresh seeds with the added faults of swarm.
-// Added faults excuse some checks, such as quotas, so -plain runs fresh seeds without them. The
-// fresh seeds are drawn from the commit. A costly scenario gets fewer of each kind: see -each.
+// Each scenario gets fixed seeds, which begin at 1, and fresh seeds with the added faults of
+// swarm. Added faults excuse some checks, such as quotas, so -plain runs fresh seeds without them.
+// The fresh seeds are drawn from the commit. A costly scenario gets fewer of each kind: see -each.
 //
-// A folder is that of a reference, such as raft/rsm, or a pattern, such as main/agreement/*.
-// Without folders, all references run.
+// A solution is named as for lab run: raft/rsm, a pattern such as shard*, or a package's path.
+// Without any, all references run.
 //
 // The exit status is 0 if all seeds that ran have passed, 1 if one has failed, and 2 if the soak
 // could not run.
@@ -26,10 +26,11 @@ import (
 	"time"
 
 	"6.824/main/internal/interrupt"
+	"6.824/main/internal/screen"
 )
 
 func main() {
-	s := &soak{root: ".", report: &report{out: os.Stdout}}
+	s := &soak{out: screen.Of(os.Stdout)}
 	flag.IntVar(&s.fixed, "fixed", 100, "run seeds 1 to `N` without added faults")
 	flag.IntVar(&s.fresh, "fresh", 100, "run `N` fresh seeds with swarm")
 	flag.IntVar(&s.plain, "plain", 0, "also run `N` fresh seeds without added faults")
@@ -39,7 +40,7 @@ func main() {
 	flag.TextVar(&s.scenarios, "run", regexp.MustCompile(""),
 		"run only the scenarios that match this `regexp`")
 	flag.BoolVar(&s.stalls, "stalls", true,
-		"run the scenarios with stalls, for which the lab command builds instrumented code")
+		"run the scenarios with stalls, which need instrumented code")
 	flag.DurationVar(&s.timeLimit, "for", 0,
 		"take the scenarios in an order drawn from the first fresh seed, and start none once "+
 			"the seeds have used this much CPU `time`")
@@ -56,7 +57,7 @@ func main() {
 	case err != nil:
 		fmt.Fprintln(os.Stderr, "soak:", err)
 		os.Exit(2)
-	case len(s.report.failures) > 0:
+	case len(s.failures) > 0:
 		os.Exit(1)
 	}
 }

@@ -1,8 +1,8 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -10,46 +10,56 @@ import (
 
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/syllabus"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // takesSettings reports whether a solution must bear any setting of -lab.inject. Some protocols of
 // main/agreement assume timely messages, so they need not.
-func (s solution) takesSettings() bool { return !strings.HasPrefix(s.dir, "main/agreement/") }
+func (s solution) takesSettings() bool { return !strings.Contains(s.ImportPath, "/agreement/") }
 
-// settingBatches returns a batch for each of n seeds, with added faults that are drawn from the
-// seed. Successive seeds go through all scenarios that take added faults.
-func settingBatches(ctx context.Context, bin binary, first int64, n int) ([]batch, error) {
-	tests, err := testsThatTake(ctx, bin, "drop=1%")
-	if err != nil {
+// settingJobs returns a job for each of n seeds, with added faults that are drawn from the seed.
+// Successive seeds go through all scenarios that take added faults.
+func settingJobs(ctx context.Context, sol solution, binary testbin.Binary, first int64, n int) (
+	jobs []runner.Job, err error) {
+	scenariosThatTake := func(setting string) ([]testbin.Scenario, error) {
+		var added fault.Added
+		if err := added.Set(setting); err != nil {
+			return nil, err
+		}
+		listed, err := sol.list(ctx, binary, added)
+		return slices.DeleteFunc(listed, func(s testbin.Scenario) bool { return s.Skip != "" }),
+			err
+	}
+	scenarios, err := scenariosThatTake("drop=1%")
+	if err != nil || len(scenarios) == 0 {
 		return nil, err
 	}
-	if len(tests) == 0 {
-		return []batch{{dir: bin.dir, test: "*", seeds: n, faults: "random settings",
-			skip: "no scenario takes added faults"}}, nil
-	}
+	slices.SortFunc(scenarios,
+		func(a, b testbin.Scenario) int { return cmp.Compare(a.Test, b.Test) })
 	candidates := []string{fault.CrashLeaderSetting}
 	for _, g := range append(fault.Generators(), fault.OptionalGenerators()...) {
 		candidates = append(candidates, g.Name)
 	}
-	accepted := []string{swarm}
+	accepted := []string{swarm.Generators}
 	for _, setting := range candidates {
-		taking, err := testsThatTake(ctx, bin, setting)
+		taking, err := scenariosThatTake(setting)
 		if err != nil {
 			return nil, err
 		}
-		if slices.Equal(tests, taking) {
+		if len(taking) == len(scenarios) {
 			accepted = append(accepted, setting)
 		}
 	}
-	words, err := readAimWords(ctx, bin, tests[0])
+	words, err := readAimWords(ctx, binary, scenarios[0])
 	if err != nil {
 		return nil, err
 	}
 	unit := time.Second
-	if strings.HasPrefix(bin.dir, "pow") {
+	if syllabus.Of(scenarios[0].Suite).Kind == syllabus.Ledger {
 		unit *= 10 // A block takes that long.
 	}
-	var batches []batch
 	for seed := first; seed < first+int64(n); seed++ {
 		r := rand.New(rand.NewPCG(uint64(seed), 0))
 		added := drawSetting(r, unit, accepted)
@@ -67,17 +77,10 @@ func settingBatches(ctx context.Context, bin binary, first int64, n int) ([]batc
 				return nil, err
 			}
 		}
-		batches = append(batches, batch{dir: bin.dir, test: tests[seed%int64(len(tests))],
-			first: seed, seeds: 1, faults: added.String()})
+		jobs = append(jobs, runner.Job{Binary: binary.WithFaults(added),
+			Scenario: scenarios[seed%int64(len(scenarios))], FirstSeed: seed, Seeds: 1})
 	}
-	return batches, nil
-}
-
-// testsThatTake returns the sorted names of the tests that run under added faults.
-func testsThatTake(ctx context.Context, bin binary, faults string) ([]string, error) {
-	listed, err := bin.list(ctx, faults)
-	tests := slices.Sorted(maps.Keys(listed))
-	return slices.DeleteFunc(tests, func(test string) bool { return listed[test].Skip != "" }), err
+	return jobs, nil
 }
 
 // drawSetting returns added faults, from mild to absurd and from short to long. Their times are

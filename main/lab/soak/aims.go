@@ -9,17 +9,22 @@ import (
 
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // aimWords are the words from which a suite lets users build aimed faults.
 type aimWords struct{ effects, roles, events []string }
 
-// readAimWords asks the suite of a test for its words.
-func readAimWords(ctx context.Context, bin binary, test string) (aimWords, error) {
-	help, _ := bin.command(ctx, "-test.run=^"+test+"$", "-lab.inject=help").Output()
+// readAimWords asks the suite of a scenario for its words.
+func readAimWords(ctx context.Context, binary testbin.Binary, scenario testbin.Scenario) (
+	aimWords, error) {
+	help, err := binary.FaultHelp(ctx, scenario)
+	if err != nil {
+		return aimWords{}, err
+	}
 	section := func(heading string) (words []string) {
 		// A row of a table has a word, and its description after several spaces.
-		table := regexp.MustCompile(heading + `.*\n(  \S+  .*\n)+`).Find(help)
+		table := regexp.MustCompile(heading + `.*\n(  \S+  .*\n)+`).Find([]byte(help + "\n"))
 		for _, row := range regexp.MustCompile(`\n  ([^\s:]+)`).FindAllSubmatch(table, -1) {
 			words = append(words, string(row[1]))
 		}
