@@ -138,15 +138,13 @@ func TestCheckDefault(t *testing.T) {
 		{&all{M: map[string]int{"x": 1}}, false}, {&all{I: 3}, false}, {cyclic, false},
 		{&all{P: &part{A: "x"}}, true}, {&all{F: 0.5}, true}, {&all{C: 1i}, true},
 		{&all{In: struct{ B bool }{true}}, true}, {&all{Up: &all{F: 1}}, true},
-		{ptr(ptr(7)), true},
+		{new(new(7)), true},
 	} {
 		errorCount = 0
 		CheckDefault(x.v)
 		require.Equal(t, x.nonZero, errorCount == 1, "%+v", x.v)
 	}
 }
-
-func ptr[T any](v T) *T { return &v }
 
 // TestEveryFunctionWarns passes a new type to each function that must check for lower-case
 // fields.

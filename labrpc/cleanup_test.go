@@ -17,7 +17,7 @@ import (
 // ours returns the stacks of the goroutines that run the network's code.
 func ours() (stacks []string) {
 	buf := make([]byte, 1<<20)
-	for _, s := range strings.Split(string(buf[:runtime.Stack(buf, true)]), "\n\n") {
+	for s := range strings.SplitSeq(string(buf[:runtime.Stack(buf, true)]), "\n\n") {
 		for _, f := range []string{"labrpc.(*Network).", "labrpc.(*workers).",
 			"labrpc.(*ClientEnd).", "labrpc.(*call).", "labrpc.(*realTime).",
 			"labrpc.(*scheduler).", "labrpc.unordered.", "labrpc.(*engine)."} {

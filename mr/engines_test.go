@@ -101,7 +101,7 @@ func TestAllEnginesStopAtAPanicAndNameItsRecord(t *testing.T) {
 var joining = App{
 	Name: "join",
 	Map: func(t *Task, _, contents string) {
-		for _, pair := range strings.Fields(contents) {
+		for pair := range strings.FieldsSeq(contents) {
 			t.Emit(pair[:1], pair[1:])
 			t.Count("pairs", 1)
 		}

@@ -251,11 +251,11 @@ func TestJournalIsNoInputAndNoOutput(t *testing.T) {
 }
 
 func TestWorkFileNames(t *testing.T) {
-	for _, name := range strings.Fields(`mr-j-m0-1.1 mr-j-m0-1.1.tmp mr-j-m0-1.1.spill12
+	for name := range strings.FieldsSeq(`mr-j-m0-1.1 mr-j-m0-1.1.tmp mr-j-m0-1.1.spill12
 		mr-j-m0-1.1.merge.0.1 mr-j-r3-2.7.merge.1.12 mr-j.earlier-3`) {
 		require.True(t, IsWorkFile(name), name)
 	}
-	for _, name := range strings.Fields(`mr-tool-r1-2.0.tar.gz mr-20240101-notes.txt mr-out-0`) {
+	for name := range strings.FieldsSeq(`mr-tool-r1-2.0.tar.gz mr-20240101-notes.txt mr-out-0`) {
 		require.False(t, IsWorkFile(name), name)
 	}
 }

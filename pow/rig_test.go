@@ -264,7 +264,7 @@ func tooNew(b *ledger.Block) { b.Header.Time += 1_000_000 }
 
 func (r *rig) with(txs string) func(*ledger.Block) {
 	return func(b *ledger.Block) {
-		for _, name := range strings.Fields(txs) {
+		for name := range strings.FieldsSeq(txs) {
 			b.Txs = append(b.Txs, r.txs[name])
 		}
 	}
@@ -290,7 +290,7 @@ func (r *rig) withoutWork(name, original string) {
 // accept hands blocks to the node, valid or not.
 func (r *rig) accept(blocks string) {
 	r.do(func() {
-		for _, name := range strings.Fields(blocks) {
+		for name := range strings.FieldsSeq(blocks) {
 			_ = r.n.acceptBlocks(ledger.Checked(r.n.cfg.Params, r.blocks[name]))
 		}
 	})
@@ -304,7 +304,7 @@ func (r *rig) give(blocks string) {
 
 func (r *rig) giveHeaders(blocks string) {
 	r.do(func() {
-		for _, name := range strings.Fields(blocks) {
+		for name := range strings.FieldsSeq(blocks) {
 			_, err := r.n.chain.AddHeader(&r.blocks[name].Header, consensus.LabEpoch)
 			assert.NoError(r, err)
 		}
@@ -353,7 +353,7 @@ func (r *rig) addTx(name string, t *ledger.Tx) {
 // submit submits payments in one event.
 func (r *rig) submit(txs string) {
 	r.do(func() {
-		for _, name := range strings.Fields(txs) {
+		for name := range strings.FieldsSeq(txs) {
 			assert.NoError(r, r.n.broadcastTx(r.txs[name], r.txs[name].ID(), nil))
 		}
 	})
@@ -375,7 +375,7 @@ func (r *rig) namesOf(hashes ...consensus.Hash) string {
 
 // hashes returns the hashes of blocks or transactions.
 func (r *rig) hashes(names string) (hashes []consensus.Hash) {
-	for _, name := range strings.Fields(names) {
+	for name := range strings.FieldsSeq(names) {
 		if b := r.blocks[name]; b != nil {
 			hashes = append(hashes, b.Hash())
 		} else {
@@ -387,7 +387,7 @@ func (r *rig) hashes(names string) (hashes []consensus.Hash) {
 
 // encode returns the encodings of blocks or transactions. Any other name stands for itself.
 func (r *rig) encode(names string) (all [][]byte) {
-	for _, name := range strings.Fields(names) {
+	for name := range strings.FieldsSeq(names) {
 		switch b, t := r.blocks[name], r.txs[name]; {
 		case b != nil:
 			all = append(all, b.Append(nil))
@@ -401,7 +401,7 @@ func (r *rig) encode(names string) (all [][]byte) {
 }
 
 func (r *rig) encodeHeaders(blocks string) (b []byte) {
-	for _, name := range strings.Fields(blocks) {
+	for name := range strings.FieldsSeq(blocks) {
 		b = r.blocks[name].Header.Append(b)
 	}
 	return b

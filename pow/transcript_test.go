@@ -51,7 +51,7 @@ func play(t *testing.T, script string) string {
 	net.SetDefault(labrpc.Conditions{Delay: labrpc.Constant(10 * time.Millisecond)})
 	p := &player{t: t, net: net, names: map[consensus.Hash]string{}}
 	commands := map[string]func(nodes []string){"start": p.start, "mine": p.mine, "tree": p.tree}
-	for _, line := range strings.Split(strings.TrimSuffix(script, "\n"), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSuffix(script, "\n"), "\n") {
 		if line == "" || line[0] == '#' {
 			p.printf("%s", line)
 		} else if command, ok := strings.CutPrefix(line, "> "); ok {

@@ -42,13 +42,15 @@ func layout(t reflect.Type, newline string, outer []reflect.Type) string {
 	case reflect.Map:
 		return "map[" + layout(t.Key(), newline, outer) + "]" + layout(t.Elem(), newline, outer)
 	case reflect.Struct:
-		text := "struct"
+		var text strings.Builder
+		text.WriteString("struct")
 		for f := range t.Fields() {
 			if f.IsExported() {
-				text += newline + "\t" + f.Name + " " + layout(f.Type, newline+"\t", outer)
+				indent := newline + "\t"
+				text.WriteString(indent + f.Name + " " + layout(f.Type, indent, outer))
 			}
 		}
-		return text
+		return text.String()
 	}
 	return t.Kind().String()
 }

@@ -48,14 +48,15 @@ func tracePath(dir string, suite, test, scenario string, seed int64) string {
 // faultSetting identifies the faults that the user has chosen, or is "" if there are none. A file
 // of faults is identified by its contents, since the user may edit it between two runs.
 func faultSetting() string {
-	setting := addedFaults.String()
+	var setting strings.Builder
+	setting.WriteString(addedFaults.String())
 	for _, file := range []string{*flags.faults, addedFaults.File} {
 		if file != "" {
 			contents, _ := os.ReadFile(file) // An error has ended the test before its runs.
-			setting += fmt.Sprintf(" file %.4x", sha256.Sum256(contents))
+			fmt.Fprintf(&setting, " file %.4x", sha256.Sum256(contents))
 		}
 	}
-	return strings.TrimSpace(setting)
+	return strings.TrimSpace(setting.String())
 }
 
 // settingInName returns a part of a file name that stands for a setting. It ends in a hash, since

@@ -25,7 +25,7 @@ func TestCourseNamesAreFree(t *testing.T) {
 	for pkg, names := range courseNames {
 		declared := declarations(t, filepath.Join("..", "..", pkg))
 		require.NotEmpty(t, declared)
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			if at, taken := declared[name]; taken {
 				t.Errorf("%v: package %s declares %s, as the course's tests do", at, pkg, name)
 			}

@@ -23,9 +23,10 @@ Call a node over JSON-RPC, and print the result. The methods are named as in Bit
 `
 
 func runCLI(args []string, stdout, stderr io.Writer) error {
-	usage := cliUsage
+	var usage strings.Builder
+	usage.WriteString(cliUsage)
 	for _, s := range daemon.Signatures() {
-		usage += "  " + string(s) + "\n"
+		usage.WriteString("  " + string(s) + "\n")
 	}
 	f := flag.NewFlagSet("cli", flag.ContinueOnError)
 	dir := f.String("data", defaultNode, "the node's `folder`, or one with a copy of its .cookie")
@@ -34,11 +35,11 @@ func runCLI(args []string, stdout, stderr io.Writer) error {
 	quoted := f.Bool("json", false, "print strings and null as JSON, too")
 	name := f.String("as", "client", "with -certs, the `name` of the certificate to use")
 	securityOf := secure.Flags(f)
-	if err := parseFlags(f, args, usage+"\n", stderr); err != nil {
+	if err := parseFlags(f, args, usage.String()+"\n", stderr); err != nil {
 		return err
 	}
 	if f.NArg() == 0 {
-		return command.Usagef("missing METHOD\n\n%s\n-h lists the flags.", usage)
+		return command.Usagef("missing METHOD\n\n%s\n-h lists the flags.", usage.String())
 	}
 	for _, word := range f.Args()[1:] {
 		name, _, _ := strings.Cut(strings.TrimLeft(word, "-"), "=")

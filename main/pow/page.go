@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"fmt"
 	"image"
+	"slices"
 	"strings"
 	"time"
 
@@ -64,9 +65,8 @@ func attackNote(c simulation) string {
 func (t *blockTree) lanes() (most int) {
 	// until has, for each lane from 1 on, the height up to which the lane is taken.
 	until := []int{}
-	longest := map[*minedBlock]*minedBlock{} // by block: its highest descendant
-	for i := len(t.order) - 1; i >= 0; i-- { // children come after their parents
-		f := t.order[i]
+	longest := map[*minedBlock]*minedBlock{}     // by block: its highest descendant
+	for _, f := range slices.Backward(t.order) { // children come after their parents
 		end := f
 		if longest[f] != nil {
 			end = longest[f]

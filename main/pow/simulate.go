@@ -70,7 +70,7 @@ func parseSimulation(args []string, stderr io.Writer) (c simulation, err error) 
 	case !(c.cut >= 0 && c.cut < 1):
 		return c, command.Usagef("-partition %v: must be at least 0 and less than 1", c.cut)
 	}
-	for _, s := range strings.Split(sweep, ",") {
+	for s := range strings.SplitSeq(sweep, ",") {
 		if sweep == "" {
 			break
 		}
@@ -86,7 +86,7 @@ func parseSimulation(args []string, stderr io.Writer) (c simulation, err error) 
 	}
 	left := 1.0
 	if shares != "" {
-		for _, s := range strings.Split(shares, ",") {
+		for s := range strings.SplitSeq(shares, ",") {
 			x, err := strconv.ParseFloat(strings.TrimSpace(s), 64)
 			if err != nil || !(x >= 0 && x <= 1) {
 				return c, command.Usagef("-shares: %q is not a share from 0 to 1", s)

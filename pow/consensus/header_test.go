@@ -93,8 +93,7 @@ func TestCheckHeader(t *testing.T) {
 			h.Nonce++
 		}
 		err := p.CheckHeader(&h, h.Hash(), &at)
-		var broken *RuleError
-		if errors.As(err, &broken) {
+		if broken, ok := errors.AsType[*RuleError](err); ok {
 			require.Equal(t, at.Height, broken.Height)
 			require.Equal(t, h.Hash(), broken.Block)
 		}

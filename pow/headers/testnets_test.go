@@ -131,7 +131,7 @@ func TestBeginAnywhere(t *testing.T) {
 			whole = append(whole, c.Next())
 			require.NoError(t, c.Append(&hs[i]))
 		}
-		for from := 0; from < 60; from++ {
+		for from := range 60 {
 			c := NewChainFrom(p, 1<<40, from, &hs[from])
 			// A header that is not late shows the bits of its period.
 			shown := hs[from].Bits != consensus.EncodeCompact(p.PowLimit, false)

@@ -183,12 +183,7 @@ func (o *oracle) bits(f *followed) uint32 {
 		return old
 	}
 	span := int64(f.tip().header.Time) - int64(f.chain[height-p.RetargetInterval].header.Time)
-	if span < p.TargetTimespan/4 {
-		span = p.TargetTimespan / 4
-	}
-	if span > p.TargetTimespan*4 {
-		span = p.TargetTimespan * 4
-	}
+	span = min(max(span, p.TargetTimespan/4), p.TargetTimespan*4)
 	target := bigTarget(old)
 	target.Mul(target, big.NewInt(span)).Quo(target, big.NewInt(p.TargetTimespan))
 	if limit := bigTarget(0x207fffff); target.Cmp(limit) > 0 {

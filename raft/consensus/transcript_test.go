@@ -74,7 +74,7 @@ type player struct {
 
 func (p *player) printf(format string, args ...any) {
 	line := strings.TrimRight(fmt.Sprintf(format, args...), "\n")
-	for _, l := range strings.Split(line, "\n") {
+	for l := range strings.SplitSeq(line, "\n") {
 		p.text.WriteString(strings.TrimRight(p.indent+l, " ") + "\n")
 	}
 }
@@ -229,7 +229,7 @@ func (p *player) doDisk(id int, args []string) error {
 	for _, a := range args {
 		name, value, _ := strings.Cut(a, "=")
 		if name == "log" {
-			for _, v := range strings.Split(value, ",") {
+			for v := range strings.SplitSeq(value, ",") {
 				term, err := strconv.Atoi(v)
 				if err != nil {
 					return err

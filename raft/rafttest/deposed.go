@@ -112,8 +112,8 @@ func (t *tape) replayAsLeader(c *Cluster, term int) {
 
 func fieldsSet(message any) (n int) {
 	body := reflect.ValueOf(message).Elem()
-	for i := range body.NumField() {
-		if !body.Field(i).IsZero() {
+	for _, field := range body.Fields() {
+		if !field.IsZero() {
 			n++
 		}
 	}

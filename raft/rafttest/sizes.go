@@ -61,7 +61,7 @@ func fourServers(c *Cluster) {
 		c.Sleep(20 * time.Millisecond)
 		last := c.LastApplied()
 		c.flood(leader, 3)
-		for i := 0; i < 18; i++ {
+		for range 18 {
 			c.Sleep(100 * time.Millisecond)
 			c.offerAll()
 			c.expectNobody(last+1, "two of four servers are no majority")

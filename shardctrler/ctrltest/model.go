@@ -76,7 +76,7 @@ func setOf(gids []int) string {
 }
 
 func parse(set string) (gids []int) {
-	for _, f := range strings.Fields(strings.Trim(set, "[]")) {
+	for f := range strings.FieldsSeq(strings.Trim(set, "[]")) {
 		gid, _ := strconv.Atoi(f)
 		gids = append(gids, gid)
 	}

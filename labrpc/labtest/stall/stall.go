@@ -66,8 +66,8 @@ func Go[F any](site *Site, f F) F {
 	inherit := stalls.Fork()
 	wrapper := func(args []reflect.Value) (results []reflect.Value) {
 		// After a caught panic, the wrapper returns these zero values.
-		for i := range fn.Type().NumOut() {
-			results = append(results, reflect.Zero(fn.Type().Out(i)))
+		for out := range fn.Type().Outs() {
+			results = append(results, reflect.Zero(out))
 		}
 		owner.Enter()
 		// Enter also discards the state recorded under the goroutine's ID. Call it again on exit,

@@ -58,7 +58,7 @@ func TestRecoveredRecordsSurvivePowerFailure(t *testing.T) {
 			d := unsyncedDisk(t)
 			var log []any
 			n := run(t, open(d.Open()), &log)
-			n.Submit(number(0)) // is answered without a write
+			n.Submit(new(0)) // is answered without a write
 			synctest.Wait()
 			n.Close()
 			require.Contains(t, log, Message{1, 3}, name)
@@ -75,7 +75,7 @@ func TestSilentIfRecoveredRecordsCannotBeSynced(t *testing.T) {
 		var log []any
 		n := run(t, killed{unsyncedDisk(t).Open()}, &log)
 		defer n.Close()
-		n.Submit(number(0))
+		n.Submit(new(0))
 		synctest.Wait()
 		require.ErrorIs(t, n.Err(), disk.ErrCrashed)
 		require.Empty(t, log)
@@ -93,7 +93,7 @@ func TestHungDiskStopsNode(t *testing.T) {
 			var log []any
 			n := run(t, d.Open(), &log)
 			defer n.Close()
-			n.Receive(1, number(2))
+			n.Receive(1, new(2))
 			late := make(chan struct{})
 			time.AfterFunc(61*time.Second, func() { close(late) })
 			released := !n.Wait(late)

@@ -64,15 +64,13 @@ func newDisk() *disk.Disk {
 		disk.Events{Wrote: func(disk.Write) {}})
 }
 
-func number(n int) *int { return &n }
-
 func TestNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newDisk()
 		var log []any
 		n := run(t, d.Open(), &log)
 		synctest.Wait()
-		n.Receive(1, number(2))
+		n.Receive(1, new(2))
 		synctest.Wait()
 		time.Sleep(time.Second + 1)
 		synctest.Wait()
@@ -82,7 +80,7 @@ func TestNode(t *testing.T) {
 		d.Crash(disk.Lose)
 		log = nil
 		n = run(t, d.Open(), &log)
-		n.Receive(1, number(3))
+		n.Receive(1, new(3))
 		synctest.Wait()
 		require.Contains(t, log, Message{1, 5}, "the sum survives")
 		n.Close()
@@ -111,10 +109,10 @@ func TestFailingDisk(t *testing.T) {
 		n := run(t, d.Open(), &log)
 		synctest.Wait()
 		d.FailWrites(1)
-		n.Receive(1, number(2))
+		n.Receive(1, new(2))
 		synctest.Wait()
 		require.ErrorIs(t, n.Err(), disk.ErrDisk)
-		n.Receive(1, number(3))
+		n.Receive(1, new(3))
 		synctest.Wait()
 		require.Equal(t, []any{"tick"}, log)
 	})

@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"os/signal"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -94,7 +95,7 @@ func (e *exits) run() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.ended = true
-	for i := len(e.all) - 1; i >= 0; i-- {
-		(*e.all[i])()
+	for _, cleanup := range slices.Backward(e.all) {
+		(*cleanup)()
 	}
 }

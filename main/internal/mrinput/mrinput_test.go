@@ -16,7 +16,7 @@ import (
 func TestFind(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, errors.Join(os.MkdirAll("in/sub", 0o755), os.Mkdir("done", 0o755)))
-	for _, name := range strings.Fields(`a in/a in/.hidden in/sub/b in/mr-out-0 done/mr-out-0
+	for name := range strings.FieldsSeq(`a in/a in/.hidden in/sub/b in/mr-out-0 done/mr-out-0
 		in/mr-20240101-notes in/mr-01234567-m0-1.1 in/mr-01234567-running`) {
 		require.NoError(t, os.WriteFile(name, nil, 0o644))
 	}
@@ -58,7 +58,7 @@ func TestFind(t *testing.T) {
 
 func TestOutputOfAnUnfinishedJobIsRefused(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for _, name := range strings.Fields(`whole/mr-out-0 whole/mr-probe-1 early/a
+	for name := range strings.FieldsSeq(`whole/mr-out-0 whole/mr-probe-1 early/a
 		early/mr-01234567-running part/mr-out-0 part/mr-out-1 part/mr-01234567-r2-1.1
 		moved/mr-01234567.earlier-0`) {
 		require.NoError(t, os.MkdirAll(filepath.Dir(name), 0o755))

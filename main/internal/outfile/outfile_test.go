@@ -66,7 +66,7 @@ func TestCheckAgainst(t *testing.T) {
 		{"code", "Go code"},
 	} {
 		var outputs []outfile.Output
-		for _, path := range strings.Fields(c.outputs) {
+		for path := range strings.FieldsSeq(c.outputs) {
 			outputs = append(outputs, outfile.Output{Path: path, Mark: "MARK"})
 		}
 		if err := outfile.CheckAgainst(inputs, outputs...); c.want == "" {

@@ -84,7 +84,7 @@ func pids(dir string) (pids []int) {
 	logs, _ := filepath.Glob(dir + "/*/a.log")
 	for _, log := range logs {
 		text, _ := os.ReadFile(log)
-		for _, word := range strings.Fields(string(text)) {
+		for word := range strings.FieldsSeq(string(text)) {
 			if pid, err := strconv.Atoi(word); err == nil {
 				pids = append(pids, pid)
 			}

@@ -4,8 +4,8 @@ go 1.27.0
 
 require (
 	6.824 v0.0.0-00010101000000-000000000000
-	github.com/chromedp/cdproto v0.162.8
-	github.com/chromedp/chromedp v0.25.0
+	github.com/chromedp/cdproto v0.162.11
+	github.com/chromedp/chromedp v0.25.3
 	github.com/stretchr/testify v1.12.1
 )
 

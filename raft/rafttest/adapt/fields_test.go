@@ -12,7 +12,7 @@ import (
 func TestMessages(t *testing.T) {
 	type msg2022 struct {
 		CommandValid  bool
-		Command       interface{}
+		Command       any
 		CommandIndex  int
 		CommandTerm   int // the course has none
 		SnapshotValid bool
@@ -32,7 +32,7 @@ func TestMessages(t *testing.T) {
 
 	type msg2017 struct {
 		Index       int
-		Command     interface{}
+		Command     any
 		UseSnapshot bool
 		Snapshot    []byte
 	}

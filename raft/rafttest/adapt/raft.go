@@ -25,8 +25,7 @@ func Handlers(server any) []any {
 		return services
 	}
 	v = v.Elem()
-	for i := range v.NumField() {
-		f := v.Field(i)
+	for _, f := range v.Fields() {
 		if !f.Type().Implements(reflect.TypeFor[interface{ GetState() (int, bool) }]()) {
 			continue
 		}

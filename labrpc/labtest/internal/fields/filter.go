@@ -65,8 +65,7 @@ func structInfoOf(t reflect.Type) *structInfo {
 		return info.(*structInfo)
 	}
 	info := &structInfo{isHidden: isHarness(t) || isSyncType(t)}
-	for i := range t.NumField() {
-		f := t.Field(i)
+	for f := range t.Fields() {
 		info.fields = append(info.fields, f)
 		if !f.IsExported() && t.PkgPath() != "sync/atomic" {
 			info.isOpaque = true

@@ -139,8 +139,8 @@ func (r *Receiver[M]) makeRoom(now time.Duration, size, matched int) bool {
 	if fits() {
 		return true
 	}
-	for i := len(r.list) - 1; i >= 0; i-- {
-		if a := r.list[i]; a.PrevLogIndex != matched && now > a.heldAt+r.cfg.ElectionTimeout {
+	for i, a := range slices.Backward(r.list) {
+		if a.PrevLogIndex != matched && now > a.heldAt+r.cfg.ElectionTimeout {
 			r.remove(i)
 		}
 	}

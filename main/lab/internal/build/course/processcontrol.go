@@ -5,6 +5,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"6.824/main/lab/internal/build/edit"
 )
@@ -49,13 +50,14 @@ func (w *moduleWriter) processControlEdits(file *ast.File) []edit.Edit {
 	}
 
 	// Refer to each package involved, so that no import is left unused.
-	trailer := "\nvar _ = labown.Exit\n"
+	var trailer strings.Builder
+	trailer.WriteString("\nvar _ = labown.Exit\n")
 	for _, name := range slices.Sorted(maps.Keys(replacedFuncs)) {
-		trailer += "var _ = " + name + "\n"
+		trailer.WriteString("var _ = " + name + "\n")
 	}
 	return append(edits,
 		addImport(file, "labown", w.kit.ModulePath+repoTestsPackage),
-		edit.Insert(file.FileEnd, trailer))
+		edit.Insert(file.FileEnd, trailer.String()))
 }
 
 // importsWithDefaultName reports whether file imports a path whose last element is pkgName,

@@ -1,6 +1,8 @@
 package tracediff
 
 import (
+	"slices"
+
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -73,9 +75,9 @@ func lcsLengths(a, b []trace.Event) [][]int {
 		lcs[i] = make([]int, len(b)+1)
 	}
 
-	for i := len(a) - 1; i >= 0; i-- {
+	for i, event := range slices.Backward(a) {
 		for j := len(b) - 1; j >= 0; j-- {
-			if equalIgnoringTime(a[i], b[j]) {
+			if equalIgnoringTime(event, b[j]) {
 				lcs[i][j] = lcs[i+1][j+1] + 1
 			} else {
 				lcs[i][j] = max(lcs[i+1][j], lcs[i][j+1])

@@ -117,8 +117,7 @@ func brokenRule(err error) string {
 	if err == nil {
 		return ""
 	}
-	var rule *consensus.Rule
-	if errors.As(err, &rule) {
+	if rule, ok := errors.AsType[*consensus.Rule](err); ok {
 		return rule.Name
 	}
 	return err.Error()
