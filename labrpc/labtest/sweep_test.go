@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -23,9 +24,12 @@ func TestSweepRunsEachValueAndReportsTheFirstThatFails(t *testing.T) {
 	res := runRotation(t, "crash=n/1@1s/0s,4s,2s", countCrashes).runPoints(true)
 	require.True(t, res.OK, res.Failure)
 	require.EqualValues(t, 3, res.Counters[contract.Disturbed])
-	own := func(n int64) map[string]int64 { return map[string]int64{"crashes": n} }
-	require.Equal(t, contract.Figures{Sweep: []contract.Sample{{Value: "0s", Own: own(0)},
-		{Point: 1, Value: "4s", Own: own(3)}, {Point: 2, Value: "2s", Own: own(5)}}}, res.Figures)
+	sample := func(point int, value string, crashes int64) contract.Sample {
+		return contract.Sample{Point: point, Value: value, Lasted: 10 * time.Second,
+			Own: map[string]int64{"crashes": crashes}}
+	}
+	require.Equal(t, contract.Figures{Sweep: []contract.Sample{
+		sample(0, "0s", 0), sample(1, "4s", 3), sample(2, "2s", 5)}}, res.Figures)
 
 	res = runRotation(t, "crash=n/1@1s/4s,1s,500ms", countCrashes).runPoints(false)
 	require.Equal(t, "few crashes", res.Check)

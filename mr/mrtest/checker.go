@@ -32,7 +32,14 @@ func (c *checker) runTest(t *testing.T, name string, within time.Duration, test 
 		if !c.inTurn {
 			t.Parallel()
 		}
-		result := c.performUndisturbed(within, test).result(name)
+		s := &stage{complaint: "not run, since an earlier job has not ended"}
+		if !c.hung {
+			s = c.perform(within, test)
+		}
+		if c.inTurn && s.timedOut {
+			c.hung = true
+		}
+		result := s.result(name)
 		if path := flag.Lookup("lab.results").Value.String(); path != "" {
 			if err := seal.AppendJSON(path, result); err != nil {
 				t.Errorf("-lab.results: %v", err)
@@ -42,26 +49,6 @@ func (c *checker) runTest(t *testing.T, name string, within time.Duration, test 
 			t.Error(result.Report.In(nil))
 		}
 	})
-}
-
-// performUndisturbed gives a test a second try if it fails after a process was ended from outside.
-func (c *checker) performUndisturbed(within time.Duration, test func(*stage)) *stage {
-	if c.hung {
-		return &stage{complaint: "not run, since an earlier job has not ended"}
-	}
-	s := c.perform(within, test)
-	if s.complaint != "" && s.wasDisturbed() {
-		time.Sleep(3 * time.Second) // Memory may become free.
-		s = c.perform(within, test)
-	}
-	if c.inTurn {
-		c.hung = s.timedOut
-	}
-	return s
-}
-
-func (s *stage) wasDisturbed() bool {
-	return slices.ContainsFunc(s.processes, func(p *process) bool { return p.disturbed })
 }
 
 // outputLimit is the number of characters that a report keeps of each process's output.
@@ -74,10 +61,10 @@ func (s *stage) result(name string) contract.Result {
 		return result
 	}
 	result.Class = contract.Violation
-	if s.wasDisturbed() {
+	if slices.ContainsFunc(s.processes, func(p *process) bool { return p.disturbed }) {
 		result.Class = contract.Killed
 	}
-	what := strings.Join(append(printableLines(s.complaint), s.excerpt()...), "\n")
+	what := strings.Join(append(firstLines(s.complaint), firstLines(s.tellingOutput())...), "\n")
 	result.Report = &contract.Report{
 		Title:   contract.Verbatim("mr/" + name),
 		Failure: contract.Failure{Kind: contract.Safety, What: contract.Verbatim(what)},
@@ -95,21 +82,27 @@ func (s *stage) result(name string) contract.Result {
 // crashStart matches the first line of Go's report on a crash or a data race.
 var crashStart = regexp.MustCompile(`(?m)^(panic: |fatal error: |WARNING: DATA RACE)`)
 
-// excerpt returns the first lines that the processes have written, or those of a crash if there
-// was one. A crash may be harmless: a worker may panic when the coordinator has exited.
-func (s *stage) excerpt() (lines []string) {
-	const maxLines, maxColumns = 25, 200
+// tellingOutput returns what the processes have written, from the first crash on if there was one.
+// A crash may be harmless: a worker may panic when the coordinator has exited.
+func (s *stage) tellingOutput() string {
 	var all strings.Builder
 	for _, p := range s.processes {
 		all.WriteString(p.output.String() + "\n")
 	}
-	text := all.String()
-	if crash := crashStart.FindStringIndex(text); crash != nil {
-		text = text[crash[0]:]
+	if crash := crashStart.FindStringIndex(all.String()); crash != nil {
+		return all.String()[crash[0]:]
 	}
+	return all.String()
+}
+
+// firstLines returns the beginning of a text. Each line occurs once, since several workers often
+// write the same.
+func firstLines(text string) (lines []string) {
+	const maxLines, maxBytes = 25, 200
 	for _, line := range printableLines(fmt.Sprintf("%.*s", outputLimit, text)) {
-		line = fmt.Sprintf("%.*s", maxColumns, line)
-		// Several workers often write the same line.
+		if len(line) > maxBytes { // Grading can hide only whole paths, so cut between words.
+			line = line[:strings.LastIndex(line[:maxBytes], " ")+1] + "…"
+		}
 		if len(lines) < maxLines && !slices.Contains(lines, line) {
 			lines = append(lines, line)
 		}

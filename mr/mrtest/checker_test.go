@@ -38,3 +38,10 @@ func TestResultQuotesALateCrash(t *testing.T) {
 	require.Equal(t, contract.Killed, result.Class)
 	require.Less(t, len(result.Report.In(nil)), 2*outputLimit)
 }
+
+func TestResultHasOnlyTheBeginningOfALongComplaint(t *testing.T) {
+	s := &stage{complaint: "in " + strings.Repeat("/dir", 100) + "\n" + Text(1, 1<<20)}
+	what := s.result("wc").Report.What.String()
+	require.Less(t, len(what), 6000)
+	require.True(t, strings.HasPrefix(what, "in …\n"), what)
+}

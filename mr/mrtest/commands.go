@@ -128,6 +128,6 @@ func crashingWorkers(s *stage) {
 	err := coordinator.wait()
 	cancel()
 	workers.Wait()
-	s.succeed(coordinator.name, err)
+	s.ensureNoError(coordinator.name, err)
 	s.ensureSame(s.sequential("nocrash"), s.output(), notSequential)
 }

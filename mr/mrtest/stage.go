@@ -53,7 +53,7 @@ func (c *checker) perform(within time.Duration, test func(*stage)) *stage {
 
 	var running sync.WaitGroup
 	running.Go(func() {
-		s.succeed("the directory of the job", err)
+		s.ensureNoError("the directory of the job", err)
 		s.dir = filepath.Join(root, "mr-tmp")
 		s.writeInputs()
 		test(s)
@@ -75,8 +75,8 @@ func (s *stage) ensure(ok bool, format string, args ...any) {
 	}
 }
 
-// succeed ends the test if something has failed with an error.
-func (s *stage) succeed(what string, err error) {
+// ensureNoError ends the test if something has failed with an error.
+func (s *stage) ensureNoError(what string, err error) {
 	s.ensure(err == nil || s.ctx.Err() == nil,
 		"The job did not end in time, so the test killed its processes.")
 	s.ensure(err == nil, "%s: %v", what, err)
@@ -94,7 +94,7 @@ func (s *stage) ensureSame(want, got, complaint string) {
 }
 
 func (s *stage) writeInputs() {
-	s.succeed("the directory of the job", os.Mkdir(s.dir, 0o755))
+	s.ensureNoError("the directory of the job", os.Mkdir(s.dir, 0o755))
 	for i, name := range []string{"being_ernest", "dorian_gray", "frankenstein", "grimm",
 		"huckleberry_finn", "metamorphosis", "sherlock_holmes", "tom_sawyer"} {
 		name = "pg-" + name + ".txt"
@@ -103,7 +103,7 @@ func (s *stage) writeInputs() {
 		}
 		s.files = append(s.files, name)
 		text := []byte(Text(i, 20_000))
-		s.succeed("an input", os.WriteFile(filepath.Join(s.dir, name), text, 0o644))
+		s.ensureNoError("an input", os.WriteFile(filepath.Join(s.dir, name), text, 0o644))
 	}
 }
 
@@ -125,7 +125,7 @@ var runtimeGivesUp = regexp.MustCompile(`(?m)^(SIGQUIT: |fatal error: .*(of|allo
 func (s *stage) run(name string, cmd *exec.Cmd) *process {
 	p := &process{name: name}
 	cmd.Stdout, cmd.Stderr = &p.output, &p.output
-	s.succeed(name, s.prepare(cmd, s.Timescale).Start())
+	s.ensureNoError(name, s.prepare(cmd, s.Timescale).Start())
 	p.wait = sync.OnceValue(func() error {
 		err := cmd.Wait()
 		p.disturbed = err != nil && s.ctx.Err() == nil &&
@@ -165,17 +165,17 @@ func (s *stage) appears(file string, within time.Duration) bool {
 // job runs a job.
 func (s *stage) job(app string, workers int) {
 	coordinator, others := s.start(app, workers)
-	s.succeed(coordinator.name, coordinator.wait())
+	s.ensureNoError(coordinator.name, coordinator.wait())
 	for _, worker := range others {
 		if err := worker.wait(); !s.AnyExit {
-			s.succeed(worker.name, err)
+			s.ensureNoError(worker.name, err)
 		}
 	}
 }
 
 func (s *stage) outputFiles() []string {
 	names, err := filepath.Glob(filepath.Join(s.dir, "mr-out-*"))
-	s.succeed("the output", err)
+	s.ensureNoError("the output", err)
 	return names
 }
 
@@ -184,7 +184,7 @@ func (s *stage) output() string {
 	var lines []string
 	for _, name := range s.outputFiles() {
 		text, err := os.ReadFile(name)
-		s.succeed("the output", err)
+		s.ensureNoError("the output", err)
 		lines = slices.AppendSeq(lines, strings.Lines(string(text)))
 	}
 	slices.Sort(lines)
@@ -196,14 +196,14 @@ func (s *stage) sequential(app string) string {
 	names := s.outputFiles()
 	aside := func(name string) string { return filepath.Join(s.dir, "was-"+filepath.Base(name)) }
 	for _, name := range names {
-		s.succeed("the output", os.Rename(name, aside(name)))
+		s.ensureNoError("the output", os.Rename(name, aside(name)))
 	}
 	program := s.run("the sequential program", s.Sequential(s.ctx, app, s.files...))
-	s.succeed(program.name, program.wait())
+	s.ensureNoError(program.name, program.wait())
 	want := s.output()
-	s.succeed("the output", os.Remove(filepath.Join(s.dir, "mr-out-0")))
+	s.ensureNoError("the output", os.Remove(filepath.Join(s.dir, "mr-out-0")))
 	for _, name := range names {
-		s.succeed("the output", os.Rename(aside(name), name))
+		s.ensureNoError("the output", os.Rename(aside(name), name))
 	}
 	return want
 }

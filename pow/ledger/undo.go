@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"fmt"
-	"slices"
 
 	"6.824/pow/consensus"
 )
@@ -19,7 +18,8 @@ type Undo struct {
 // to another block.
 func (v *view) disconnect(b *Block, ids []consensus.Hash, height uint32, undo *Undo) error {
 	left := len(undo.Spent)
-	for i, t := range slices.Backward(b.Txs) {
+	for i := len(b.Txs) - 1; i >= 0; i-- {
+		t := b.Txs[i]
 		for n := range t.Outputs {
 			o := OutPoint{ids[i], uint32(n)}
 			want := Coin{t.Outputs[n].Value, t.Outputs[n].Owner, height, t.IsCoinbase()}
@@ -28,13 +28,13 @@ func (v *view) disconnect(b *Block, ids []consensus.Hash, height uint32, undo *U
 			}
 			v.spend(o) // only removes the coin: nobody receives it
 		}
-		for _, in := range slices.Backward(t.Inputs) {
+		for n := len(t.Inputs) - 1; n >= 0; n-- {
 			left--
 			if left < 0 {
 				return fmt.Errorf("%w: undo record with fewer coins than the block has inputs",
 					ErrCorrupt)
 			}
-			prev := in.Prev
+			prev := t.Inputs[n].Prev
 			if _, there := v.coin(prev); there {
 				return fmt.Errorf("%w: output %v:%d to restore exists", ErrCorrupt, prev.Tx,
 					prev.Index)

@@ -73,7 +73,7 @@ const (
 	Leak      Class = "leak"      // goroutines have outlived the run
 	Differs   Class = "differs"   // two runs of one seed had different events
 	Untried   Class = "untried"   // too little has happened to test anything
-	Killed    Class = "killed"    // in each try, a real process was killed or has lacked memory
+	Killed    Class = "killed"    // a real process was killed or has lacked memory
 )
 
 // Values of [Result.Check] that tools treat specially.

@@ -3,7 +3,6 @@ package fault
 import (
 	"bytes"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -219,9 +218,9 @@ func TestWithinMinorityLeavesOutWhatIsTooMuch(t *testing.T) {
 
 func TestSwarmTurnsKindsOffAndKeepsAMajority(t *testing.T) {
 	nodes := nodeNames(5)
-	names := map[string]string{} // a kind of fault that only this generator makes
-	maps.Copy(names, map[string]string{"disk-faults": "failwrites", "clock-skew": "skew",
-		"pauses": "pause", "one-way-cuts": "cut", "swizzle-clog": "hold"})
+	// For each generator, a kind of fault that only it makes.
+	names := map[string]string{"disk-faults": "failwrites", "clock-skew": "skew",
+		"pauses": "pause", "one-way-cuts": "cut", "swizzle-clog": "hold"}
 	on := map[string]int{}
 	shares := map[int]bool{}
 	for seed := range uint64(400) {

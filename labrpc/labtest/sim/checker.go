@@ -25,7 +25,8 @@ type checker struct {
 }
 
 // Redeclare replaces the declaration of a check in this run, as for a suite to which a shared
-// check means something else. Only its citation stays. Call Redeclare before the check can fail.
+// check means something else. A failure keeps the citation with which it is reported. Call
+// Redeclare before the check can fail.
 func (w *World) Redeclare(check Check) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

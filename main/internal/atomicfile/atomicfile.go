@@ -28,7 +28,7 @@ func Write(name string, data []byte, opt Options) error {
 	if opt.TempDir != "" {
 		prefix = filepath.Join(opt.TempDir, filepath.Base(name))
 	}
-	return viaTemp(name, prefix, opt.Mode, opt.ModTime, func(f *os.File) error {
+	temp, err := writeTemp(prefix, opt.Mode, func(f *os.File) error {
 		_, err := f.Write(data)
 		// A private file has its mode already, and some file systems refuse chmod.
 		if private := opt.Mode&0o077 == 0; err != nil || private {
@@ -36,6 +36,16 @@ func Write(name string, data []byte, opt Options) error {
 		}
 		return f.Chmod(opt.Mode)
 	})
+	if err != nil {
+		return err
+	}
+	defer os.Remove(temp)
+	if !opt.ModTime.IsZero() {
+		if err := os.Chtimes(temp, time.Time{}, opt.ModTime); err != nil {
+			return err
+		}
+	}
+	return rename(temp, name)
 }
 
 // Replace writes and syncs a file that a user has named. An existing file keeps its permissions,
@@ -57,7 +67,7 @@ func Replace(name string, write func(io.Writer) error) error {
 		mode = info.Mode().Perm()
 	}
 	name = linkTarget(name)
-	return viaTemp(name, name, mode, time.Time{}, func(f *os.File) error {
+	temp, err := writeTemp(name, mode, func(f *os.File) error {
 		if created, err := f.Stat(); exists && err == nil && created.Mode().Perm() != mode {
 			_ = f.Chmod(mode) // The umask has narrowed it. Some file systems refuse chmod.
 		}
@@ -66,6 +76,13 @@ func Replace(name string, write func(io.Writer) error) error {
 		}
 		return f.Sync()
 	})
+	if err != nil {
+		return err
+	}
+	if err := rename(temp, name); err != nil {
+		return fmt.Errorf("%w; the new contents are in %s", err, temp)
+	}
+	return nil
 }
 
 // Stream returns standard output or standard error if name is a path for it, and otherwise nil.
@@ -103,23 +120,22 @@ func linkTarget(name string) string {
 	return name
 }
 
-// viaTemp lets fill write a temporary file whose path begins with prefix, and renames that file to
-// name. It does not clean the path: "link/.." is not "." if link is a symbolic link.
-func viaTemp(name, prefix string, mode os.FileMode, modTime time.Time,
-	fill func(*os.File) error) error {
+// writeTemp lets fill write a temporary file whose path begins with prefix, and returns that path.
+// It does not clean the path: "link/.." is not "." if link is a symbolic link.
+func writeTemp(prefix string, mode os.FileMode, fill func(*os.File) error) (string, error) {
 	temp := fmt.Sprintf("%s.%d.tmp", prefix, rand.Uint32())
 	f, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
-		return err
+		return "", err
 	}
-	defer os.Remove(temp)
-	err = errors.Join(fill(f), f.Close())
-	if err == nil && !modTime.IsZero() {
-		err = os.Chtimes(temp, time.Time{}, modTime)
+	if err := errors.Join(fill(f), f.Close()); err != nil {
+		os.Remove(temp)
+		return "", err
 	}
-	if err != nil {
-		return err
-	}
+	return temp, nil
+}
+
+func rename(temp, name string) error {
 	return inuse.Retry(func() error { return os.Rename(temp, name) })
 }
 

@@ -6,24 +6,11 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
-	"slices"
-	"sync"
 	"time"
 
-	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/fault"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/explain/report"
-	"6.824/main/lab/internal/run/runner"
-	"6.824/main/lab/internal/run/testbin"
 	"6.824/main/lab/internal/workspace"
 )
-
-// swarm mixes all kinds of fault that a suite takes.
-var swarm = fault.Added{Generators: "swarm"}
-
-// minSeeds is the number of seeds of each kind that a scenario gets, however costly it is.
-const minSeeds = 4
 
 // A soak is one run of the command. The flags in main describe its settings.
 type soak struct {
@@ -97,98 +84,6 @@ func (s *soak) soaksScenarios(sol solution) bool {
 }
 
 func (s *soak) drawsSettings(sol solution) bool { return sol.takesSettings() && s.settings > 0 }
-
-// A kind is a range of seeds that each scenario gets.
-type kind struct {
-	name   string
-	first  int64
-	seeds  int
-	faults fault.Added
-}
-
-// runSolution builds a solution's tests, and runs each kind of seed.
-func (s *soak) runSolution(ctx context.Context, sol solution) error {
-	binary, err := sol.build(ctx, false)
-	if err != nil {
-		return err
-	}
-	stalling := sync.OnceValues(func() (testbin.Binary, error) { return sol.build(ctx, true) })
-	for _, k := range inOrder(s, []kind{
-		{"fixed seeds", 1, s.fixed, fault.Added{}},
-		{"fresh seeds with swarm", s.firstFresh, s.fresh, swarm},
-		{"fresh seeds", s.firstFresh, s.plain, fault.Added{}},
-	}) {
-		if k.seeds == 0 || !s.soaksScenarios(sol) {
-			continue
-		}
-		scenarios, err := sol.list(ctx, binary, k.faults)
-		if err != nil {
-			return err
-		}
-		var jobs []runner.Job
-		for _, scenario := range scenarios {
-			job :=
-				runner.Job{Binary: binary, Scenario: scenario, FirstSeed: k.first, Seeds: k.seeds}
-			if scenario.Cause == contract.NoStalls && s.stalls && s.isChosen(job) {
-				job.Scenario.Skip = ""
-				if job.Binary, err = stalling(); err != nil {
-					return err
-				}
-			}
-			job.Binary = job.Binary.WithFaults(k.faults)
-			jobs = append(jobs, job)
-		}
-		if err := s.runJobs(ctx, sol.Name+": "+k.name, jobs); err != nil {
-			return err
-		}
-	}
-	if !s.drawsSettings(sol) {
-		return nil
-	}
-	jobs, err := settingJobs(ctx, sol, binary, s.firstFresh, s.settings)
-	if err != nil {
-		return err
-	}
-	return s.runJobs(ctx, sol.Name+": random added faults", jobs)
-}
-
-func (s *soak) isChosen(job runner.Job) bool { return s.scenarios.MatchString(job.Scenario.Test) }
-
-// runJobs runs the chosen jobs as lab run does, and prints their verdict under a heading.
-func (s *soak) runJobs(ctx context.Context, heading string, jobs []runner.Job) (err error) {
-	var verdict report.Verdict
-	jobs = slices.DeleteFunc(jobs, func(job runner.Job) bool {
-		if sc := job.Scenario; sc.Skip != "" && s.isChosen(job) {
-			verdict.Skipped =
-				append(verdict.Skipped, testbin.Skip{Scenario: sc.Name, Reason: sc.Skip})
-		}
-		return job.Scenario.Skip != "" || !s.isChosen(job)
-	})
-	verdict.Tallies, err = runner.Run(ctx, inOrder(s, jobs), runner.Options{
-		Workers:      s.jobs,
-		UntriedFails: true,
-		BatchTime:    s.budget / 3,
-		Record: func(_ int, result runner.BatchResult) error {
-			s.seeds += result.Done
-			s.spent += result.CPU
-			return nil
-		},
-		IsEnough: func(tally *runner.Tally) bool {
-			return s.timeIsUp() ||
-				(s.budget > 0 && tally.CPU >= s.budget && tally.Done >= minSeeds)
-		},
-	})
-	for _, tally := range verdict.Tallies {
-		clear(tally.MinCounters) // Quotas over all seeds hold only for the default seeds.
-		verdict.Partial = verdict.Partial || tally.Done < tally.Job.Seeds
-	}
-	for _, failed := range runner.RankFailures(verdict.Tallies) {
-		s.failures = append(s.failures, failed.Command)
-	}
-	fmt.Fprintf(s.out, "\n== %s\n", heading)
-	verdict.Print(s.out)
-	return err
-}
 
 // timeIsUp counts only the CPU time of seeds, so that a slow build can't crowd them out.
 func (s *soak) timeIsUp() bool { return s.timeLimit > 0 && s.spent > s.timeLimit }

@@ -59,7 +59,7 @@ func readFile(t *testing.T, path ...string) string {
 func TestRun(t *testing.T) {
 	out, errOut := lab(t, command.Success, "run", "raft", "-seeds", "20", "-jobs", "2")
 	require.Empty(t, errOut)
-	require.Regexp(t, `(?m)^  TestQuorum2A +ok +20 +0 +60.0 s .* 380 +20 +80$`, out)
+	require.Regexp(t, `(?m)^  TestQuorum2A +ok +20 +0 +60.0 s .* 380 +20 +20$`, out)
 	require.Contains(t, out, "skipped TestReads: there is no ReadIndex")
 	require.Contains(t, out, "\nok: 40 seeds of 2 scenarios; 120 s of virtual time in ")
 	require.NotContains(t, out, "\x1b")

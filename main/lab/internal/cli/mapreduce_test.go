@@ -176,19 +176,18 @@ func TestMapReduceFallsBackToProcesses(t *testing.T) {
 func TestRealProcessesRunAgainAfterASignal(t *testing.T) {
 	tier.Long(t, buildsCode)
 	dir := mapReduce(t, "")
-	// Each job is over at once, and only that of "job count" has the right output. The first
-	// coordinators are killed: that of the probe for MR_SOCKET, and one for each test.
+	// Each job is over at once, and only that of "job count" has the right output. The
+	// coordinators of the first run, which have one parent, are killed.
 	change(t, dir, "mr/coordinator.go", `"os"`, `"os"; "strconv"; "syscall"`,
 		"c.begin(Map, len(files))", `c.begin(Exit, 0)
 		os.WriteFile("mr-out-0", []byte("a 8\n"), 0o644)`,
 		"c.serve()", fmt.Sprintf(`c.serve()
-		for i := 0; i < 8; i++ {
-			if os.Mkdir(%q+strconv.Itoa(i), 0o755) == nil {
-				syscall.Kill(os.Getpid(), syscall.SIGKILL)
-			}
-		}`, filepath.Join(t.TempDir(), "killed")))
+		os.Symlink(strconv.Itoa(os.Getppid()), %[1]q)
+		if first, _ := os.Readlink(%[1]q); first == strconv.Itoa(os.Getppid()) {
+			syscall.Kill(os.Getpid(), syscall.SIGKILL)
+		}`, filepath.Join(t.TempDir(), "first")))
 	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-processes", "-v")
-	require.Contains(t, out, "\nok mr/job count\n")
+	require.Regexp(t, `(?s)signal: killed.*\nok mr/job count\n`, out)
 }
 
 func TestProcessesErrors(t *testing.T) {

@@ -92,26 +92,15 @@ func (r *runCommand) runProcessTests(ctx context.Context, suite *workspace.Built
 	binary := suite.Binary
 	binary.Env = append(slices.Clip(binary.Env), "TMPDIR="+tempDir)
 
-	testCtx, stop := context.WithCancel(ctx)
-	defer stop()
-	verdict.Outcome, err = binary.RunInRealTime(testCtx, suite.Scenarios[0].Test,
-		func(result testbin.Result) {
-			if testCtx.Err() != nil {
-				return // Its processes were stopped.
-			}
-			verdict.Results = append(verdict.Results, result)
-			if r.verbose {
-				meter.Say("%s", report.FormatProcessResult(out, result))
-			}
-			if r.failFast && !result.OK {
-				stop()
-			}
-		})
+	test := testbin.RealTimeTest{Name: suite.Scenarios[0].Test, FailFast: r.failFast}
+	if r.verbose {
+		test.OnResult = func(result testbin.Result) {
+			meter.Say("%s", report.FormatProcessResult(out, result))
+		}
+	}
+	verdict.Results, verdict.Outcome, err = binary.RunInRealTime(ctx, test)
 	if ctx.Err() != nil {
 		return errInterrupted
-	}
-	if testCtx.Err() != nil {
-		return nil
 	}
 	return err
 }

@@ -22,7 +22,7 @@ type ProcessVerdict struct {
 	Command string // repeats the run
 
 	Race, FailFast bool
-	Short          bool // the reports have not been printed yet, and must fit on one screen
+	Short          bool // show the first failure; otherwise the caller has printed each
 }
 
 // OK reports whether all tests have run and passed.
@@ -56,6 +56,7 @@ func (v *ProcessVerdict) Print(out screen.Screen, dir string) {
 	case len(failed) == 0:
 		death := runner.DescribeDeath(v.Outcome)
 		fmt.Fprintln(out, out.Say("the tests could not finish: %v", death))
+		fmt.Fprint(out, out.Command(contract.AgainField, v.Command))
 	case v.Short:
 		v.printFirst(out, failed, dir)
 	}
@@ -79,7 +80,7 @@ func (v *ProcessVerdict) printFirst(out screen.Screen, failed []testbin.Result, 
 	}
 	more := filepath.Join(dir, "mr.log")
 	if os.MkdirAll(dir, 0o755) != nil || os.WriteFile(more, reports.Bytes(), 0o644) != nil {
-		more = out.Say("-v prints all output of the tests and of your processes.")
+		more = out.Say("-v prints all scenarios and whole reports.")
 	}
 
 	first := runner.FailureOf(failed[0])

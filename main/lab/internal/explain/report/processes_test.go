@@ -39,10 +39,11 @@ FAIL: of the course's tests, 1 passed and 2 failed as real processes
 
 func TestRealProcessesThatEndEarlyDoNotPass(t *testing.T) {
 	for _, exit := range []error{nil, errors.New("exit status 2")} {
-		v := ProcessVerdict{Results: []testbin.Result{{OK: true}},
+		v := ProcessVerdict{Results: []testbin.Result{{OK: true}}, Command: "lab run mr",
 			Outcome: testbin.Outcome{ExitErr: exit, Output: "last words"}}
 		require.False(t, v.OK())
-		require.Regexp(t, `(?s)^the tests could not finish: .*last words\nFAIL: `,
+		require.Regexp(t,
+			`(?s)^the tests could not finish: .*last words\n  again   lab run mr\nFAIL: `,
 			Capture(out, func(out screen.Screen) { v.Print(out, t.TempDir()) }))
 	}
 }

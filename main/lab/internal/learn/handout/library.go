@@ -134,7 +134,7 @@ func (t *sourceTree) addHints(library bundle.Files, dir string) {
 // library. suite is the import path of the lab's test suite.
 func addDiscoveryStubs(library bundle.Files, suite string) {
 	// A suite is recognized by its import of labtest. Pruning can remove that import, as it does
-	// for MapReduce, so add a file that restores it.
+	// for MapReduce, so add a file that restores it. Real processes need it for -lab.results, too.
 	library[packageDir(suite)+"/handout.go"] = fmt.Appendf(nil,
 		"package %s\n\nimport _ \"6.824/labrpc/labtest\"\n", path.Base(suite))
 

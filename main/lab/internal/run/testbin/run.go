@@ -2,8 +2,6 @@ package testbin
 
 import (
 	"context"
-	"os"
-	"slices"
 	"time"
 
 	"6.824/main/internal/killed"
@@ -130,16 +128,6 @@ func (b Batch) remainder(results int, usedCPU time.Duration) Batch {
 		b.Seeds -= done
 	}
 	return b
-}
-
-// RunInRealTime is like [Binary.Run] for a test whose subtests start real processes, and have no
-// seeds. The subtests are mostly idle, so they run side by side. Their own timeouts then expire
-// together, even if all of them hang.
-func (b Binary) RunInRealTime(ctx context.Context, test string, onResult func(Result)) (
-	Outcome, error) {
-	// The processes inherit the environment, and must behave as under the course's script.
-	b.Env = append(slices.Clip(b.Env), "GOMAXPROCS=", "GORACE="+os.Getenv("GORACE"))
-	return b.withFlag("-test.parallel=8").Run(ctx, Batch{Tests: []string{test}}, onResult)
 }
 
 // RunSeed is like [Binary.Run] for a single seed. The result is zero if the process reports none.

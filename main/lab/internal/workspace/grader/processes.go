@@ -29,11 +29,8 @@ func (a *attempt) runAsProcesses(ctx context.Context, built *BuildResult) error 
 			pattern, built.ProcessReason)
 	}
 
-	limited, cancel := context.WithTimeout(ctx, a.CPULimit)
-	defer cancel()
-	var results []testbin.Result
-	outcome, err := built.Binary.RunInRealTime(limited, built.Scenarios[0].Test,
-		func(result testbin.Result) { results = append(results, result) })
+	results, outcome, err := built.Binary.RunInRealTime(ctx,
+		testbin.RealTimeTest{Name: built.Scenarios[0].Test, Limit: a.CPULimit})
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -75,9 +72,6 @@ func (a *attempt) hidePaths(text string) string {
 // [studentError], or an ordinary error if the machine may be at fault.
 func (a *attempt) checkProcessRun(results []testbin.Result, outcome testbin.Outcome,
 	timedOut bool) error {
-	if outcome.ExitErr == nil && !timedOut {
-		return nil
-	}
 	output, hasFailure := outcome.Output, false
 	for _, result := range results {
 		if result.OK {
@@ -87,12 +81,18 @@ func (a *attempt) checkProcessRun(results []testbin.Result, outcome testbin.Outc
 		if result.Class == contract.Freeze { // The tests have not begun.
 			return studentErrorf("%s", a.hidePaths(what))
 		}
-		output, hasFailure = output+result.Report.In(nil), true
+		for _, field := range result.Report.More {
+			what += "\n" + field.Text(nil)
+		}
+		output, hasFailure = output+"\n"+what, true
 		exceededMemoryLimit := killed.Starved(what) && a.limitsMemory()
 		if result.Class == contract.Killed && !exceededMemoryLimit && !a.canKillItself() {
 			return fmt.Errorf("the machine failed in %s: a process was ended from outside",
 				result.Scenario)
 		}
+	}
+	if !hasFailure && outcome.ExitErr == nil && !timedOut {
+		return nil
 	}
 	for _, line := range machineFaultPattern.FindAllString(output, -1) {
 		// The class of a result tells of signals. The tests themselves kill processes, too.
@@ -105,7 +105,7 @@ func (a *attempt) checkProcessRun(results []testbin.Result, outcome testbin.Outc
 		return errors.New("the machine is too busy for processes that run in real time")
 	case timedOut:
 		return studentErrorf("its tests took longer than %v", a.CPULimit)
-	case mayBeMachineFault(outcome.ExitErr):
+	case outcome.ExitErr != nil && mayBeMachineFault(outcome.ExitErr):
 		return fmt.Errorf("the machine failed: %w", outcome.ExitErr)
 	case !hasFailure: // The binary failed outside of any test.
 		return studentErrorf("%s", a.hidePaths(runner.DescribeDeath(outcome).String()))

@@ -73,6 +73,7 @@ func (s Suite) run(t *testing.T, sc Scenario) {
 		r := map[string]any{
 			"suite": s.Name, "scenario": sc.Name, "seed": n, "ok": true, "virtual_ns": 3 * time.Second,
 			"counters": map[string]int{"sent": 10, "dropped": 1, "replied": 9}, "faults": map[string]int{"cut": 4},
+			"struck": map[string]int{"cut": 1},
 		}
 		if err := sc.Run(n); err != nil {
 			t.Error(err)
