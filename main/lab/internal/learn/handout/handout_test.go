@@ -55,7 +55,6 @@ var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 var function = regexp.MustCompile(`(?m)^func (?:\(.*?\) )?(\w+)`)
 
 func TestHandoutsHaveNoSolution(t *testing.T) {
-	require.Equal(t, skeleton.Labs(), skeleton.Labs())
 	root, err := filepath.Abs("../../../../..")
 	require.NoError(t, err)
 	s, err := loadSourceTree(t.Context(), root)
