@@ -22,8 +22,8 @@ func (s *Suite) machineExclusionReason() string {
 	case s.Has(Machines):
 		return ""
 	case s.isCourseCode:
-		return "the code for the course uses package time and a Persister, which such faults " +
-			"don't reach. You can delay a server's messages instead, as in hold=any@2s"
+		return "the code for the course uses no simulated clock or disk, so such faults " +
+			"don't reach it. You can delay a server's messages instead, as in hold=any@2s"
 	}
 	return "the code is not declared to use its simulated machine's clock and disk. " +
 		"If it does, pass the option labtest.Can(labtest.Machines) where the suite is " +

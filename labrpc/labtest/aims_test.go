@@ -256,3 +256,13 @@ func TestSlowWriteEndsWithTheAddedFaults(t *testing.T) {
 	}).run(false)
 	require.True(t, res.OK, res.Failure)
 }
+
+func TestOnlyAFaultThatHasStruckCutsALongScriptShort(t *testing.T) {
+	for faults, isCut := range map[string]bool{"drop=0%": false, "crash=n/0@1s..2s": true} {
+		r := runRotation(t, faults, func(w *sim.World) { w.Sleep(40 * time.Second) })
+		r.suite.Span = 5 * time.Second
+		res := r.run(false)
+		require.True(t, res.OK, res.Failure)
+		require.Equal(t, isCut, res.wasCutShort(), faults)
+	}
+}

@@ -165,7 +165,7 @@ func (w *World) startAddedFaults() {
 	}
 	w.scheduleAt(deadline, "added faults over", func() {
 		if a.For == 0 && a.checkProgress != nil && a.hasLoad() {
-			w.stopScript(TimeLimit)
+			w.stopDisturbedScript()
 		} else {
 			w.endAddedFaults()
 		}
@@ -187,6 +187,16 @@ func (w *World) startAddedFaults() {
 // duration for that phase. With neither, the added faults end after a minute, and a longer script
 // continues without them.
 func (a *addedFaults) hasLoad() bool { return a.startLoad != nil || a.hasCustomSpan }
+
+// stopDisturbedScript stops a script that has had its time. Until an added fault has struck, the
+// script goes on as it would without any, under its own time limit.
+func (w *World) stopDisturbedScript() {
+	if w.addedFaultsBegun() {
+		w.stopScript(TimeLimit)
+	} else if !w.scriptIsStopped() {
+		w.scheduleAt(w.Now()+w.added.span, "added faults over", w.stopDisturbedScript)
+	}
+}
 
 // addedFaultTargets returns the machines that may now get an added fault of the given kind.
 func (w *World) addedFaultTargets(kind string) (names []string) {

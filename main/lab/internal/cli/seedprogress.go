@@ -35,7 +35,6 @@ type seedProgress struct {
 	remaining    int
 	virtualTime  time.Duration
 	lostMessages int64
-	faultHits    int64  // number of messages, writes and processes affected by faults
 	firstFailure string // short description of the first failure, or ""
 }
 
@@ -63,7 +62,6 @@ func (p *seedProgress) update(before, after runner.Snapshot) {
 	p.remaining += after.Remaining - before.Remaining
 	p.virtualTime += after.Virtual - before.Virtual
 	p.lostMessages += after.Lost - before.Lost
-	p.faultHits += after.Faults - before.Faults
 }
 
 // setFirstFailure makes the progress line describe a failure, in place of the run's statistics.
@@ -119,7 +117,6 @@ func (p *seedProgress) statistics() string {
 		p.out.Say("%s seeds/s", number.Rate(float64(p.finished)/p.elapsed().Seconds())),
 		p.out.Say("%s virtual s", number.Count(int64(p.virtualTime.Seconds()))),
 		p.out.Say("%s messages lost", number.Count(p.lostMessages)),
-		p.out.Say("%s hit by faults", number.Count(p.faultHits)),
 	)
 }
 

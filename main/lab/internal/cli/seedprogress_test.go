@@ -17,12 +17,12 @@ func TestWatchLine(t *testing.T) {
 		w := newSeedProgress([]runner.Job{{Seeds: 1000}, {Seeds: 500}}, screen.Plain(nil))
 		time.Sleep(2 * time.Second)
 		w.update(runner.Snapshot{Remaining: 1000},
-			runner.Snapshot{Done: 300, Remaining: 700, Virtual: time.Hour, Lost: 12345,
-				Faults: 678})
+			runner.Snapshot{Done: 300, Remaining: 700, Virtual: time.Hour, Lost: 12345})
 		// it stopped
 		w.update(runner.Snapshot{Remaining: 500},
 			runner.Snapshot{Done: 20, Failed: 1, Remaining: 0})
-		const facts = "0:02 · 320/1,020 seeds · 1 failure · 160 seeds/s · 3,600 virtual s · 12,345 messages lost · 678 hit by faults"
+		const facts = "0:02 · 320/1,020 seeds · 1 failure · 160 seeds/s · 3,600 virtual s · " +
+			"12,345 messages lost"
 		require.Equal(t, facts, w.line(0))
 		require.Equal(t, facts, w.line(80), "no room for a bar")
 		w.label = "part 2C"

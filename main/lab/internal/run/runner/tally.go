@@ -127,7 +127,7 @@ func (t *Tally) Rate() float64 {
 type Snapshot struct {
 	Done, Failed int
 	Virtual      time.Duration
-	Lost, Faults int64
+	Lost         int64
 	FirstFailure *Failure
 	Remaining    int // number of seeds that will still run
 }
@@ -138,7 +138,6 @@ func (t *Tally) snapshot() Snapshot {
 		Failed:       t.Failed,
 		Virtual:      t.Virtual,
 		Lost:         t.Lost,
-		Faults:       t.Faults,
 		FirstFailure: t.FirstFailure,
 	}
 	if !t.Stopped {
