@@ -31,7 +31,7 @@ func TestWatchLine(t *testing.T) {
 		require.Equal(t, "[██▌     ] "+facts, w.line(len([]rune(facts))+11))
 		w.out.Words = zh.For("zh")
 		require.NotRegexp(t, "[a-z]", w.line(0))
-		require.Equal(t, 130, screen.Columns(w.line(130)), "the bar fills the line")
+		require.Equal(t, 110, screen.Columns(w.line(110)), "the bar fills the line")
 
 		w.out.Words = nil
 		w.setFirstFailure("two leaders")

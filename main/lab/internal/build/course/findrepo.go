@@ -163,8 +163,8 @@ func PackageDir(labsDir, lab string) string {
 
 	// A submission may consist of a single lab that marks no repository.
 	spec := syllabus.Of(lab)
-	isInPlace := !spec.IsNested() || pkgDir == filepath.Join(labsDir, spec.Dir())
-	if isInPlace {
+	isNewerLabInPlace := spec.IsNested() && pkgDir == filepath.Join(labsDir, spec.Dir())
+	if isNewerLabInPlace || (!spec.IsNested() && !spec.Code.MarksRepo) {
 		return pkgDir
 	}
 	return ""

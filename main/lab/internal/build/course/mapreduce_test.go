@@ -21,3 +21,9 @@ func TestRealProcessesGetSocketsOfTheirOwn(t *testing.T) {
 		}
 	}
 }
+
+// Otherwise a grade would say that the submission has two versions of its MapReduce.
+func TestTheFolderOfALabIsNoRepository(t *testing.T) {
+	require.NotEmpty(t, PackageDir("testdata/mapreduce/src", "mr"))
+	require.Empty(t, PackageDir("testdata/mapreduce/src/mr", "mr"))
+}
