@@ -126,12 +126,16 @@ func (s summary) print(out io.Writer, wall time.Duration) {
 	printConfirmations(out, s.span/time.Duration(max(1, s.height)))
 	fmt.Fprintf(out, "\n%-10s %8s %8s %8s %8s %8s\n",
 		"miner", "power", "blocks", "share", "found", "stale")
+	others := 0
 	for i, m := range s.miners {
-		if i == 15 {
-			fmt.Fprintf(out, "… and %d others\n", len(s.miners)-i)
-			break
+		if i >= 15 && m.node != 0 { // Node 0 is the one that attacks.
+			others++
+			continue
 		}
 		fmt.Fprintf(out, "%-10s %7.2f%% %8d %7.2f%% %8d %7.2f%%\n", nodeName(m.node), 100*m.power,
 			m.kept, 100*m.share, m.mined, 100*m.stale)
+	}
+	if others > 0 {
+		fmt.Fprintf(out, "… and %d others\n", others)
 	}
 }
