@@ -29,15 +29,17 @@ func settingJobs(ctx context.Context, sol solution, binary testbin.Binary, first
 			return nil, err
 		}
 		listed, err := sol.list(ctx, binary, added)
-		return slices.DeleteFunc(listed, func(s testbin.Scenario) bool { return s.Skip != "" }),
-			err
+		listed = slices.DeleteFunc(listed, func(s testbin.Scenario) bool { return s.Skip != "" })
+		slices.SortFunc(listed, func(a, b testbin.Scenario) int {
+			return cmp.Compare(a.Test, b.Test)
+		})
+		return listed, err
 	}
 	scenarios, err := scenariosThatTake("drop=1%")
 	if err != nil || len(scenarios) == 0 {
 		return nil, err
 	}
-	slices.SortFunc(scenarios,
-		func(a, b testbin.Scenario) int { return cmp.Compare(a.Test, b.Test) })
+	isSameTest := func(a, b testbin.Scenario) bool { return a.Test == b.Test }
 	candidates := []string{fault.CrashLeaderSetting}
 	for _, g := range append(fault.Generators(), fault.OptionalGenerators()...) {
 		candidates = append(candidates, g.Name)
@@ -48,7 +50,7 @@ func settingJobs(ctx context.Context, sol solution, binary testbin.Binary, first
 		if err != nil {
 			return nil, err
 		}
-		if len(taking) == len(scenarios) {
+		if slices.EqualFunc(scenarios, taking, isSameTest) {
 			accepted = append(accepted, setting)
 		}
 	}

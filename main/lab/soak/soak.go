@@ -23,9 +23,9 @@ type soak struct {
 	timeLimit, budget             time.Duration
 	jobs                          int
 
-	seeds    int           // that have run
-	spent    time.Duration // their CPU time
-	failures []string      // the commands that repeat them
+	seeds    int           // the number of seeds that have run
+	spent    time.Duration // the CPU time of those seeds
+	failures []string      // a command that repeats each distinct failure
 }
 
 // run soaks the solutions that the arguments name, or all if there are none. The error says why

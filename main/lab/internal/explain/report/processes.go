@@ -17,7 +17,7 @@ import (
 
 // A ProcessVerdict is the result of testing a MapReduce as real processes, which have no seeds.
 type ProcessVerdict struct {
-	Results []testbin.Result // of the tests that have ended, in that order
+	Results []testbin.Result // one for each test that has ended, the earliest first
 	Outcome testbin.Outcome
 	Command string // repeats the run
 
