@@ -23,7 +23,7 @@ func (s *Suite) machineExclusionReason() string {
 		return ""
 	case s.isCourseCode:
 		return "the code for the course uses no simulated clock or disk, so such faults " +
-			"don't reach it. You can delay a server's messages instead, as in hold=any@2s"
+			"don't reach it. To hold a server up, use hold=any@2s, or under lab run pause=any@2s"
 	}
 	return "the code is not declared to use its simulated machine's clock and disk. " +
 		"If it does, pass the option labtest.Can(labtest.Machines) where the suite is " +
@@ -42,7 +42,12 @@ func (s *Suite) exclusionReason(setting string) string {
 	case "bit-rot", "lost-disks", "mix-ups":
 		return "even correct code fails if any server can lose its identity or its synced data " +
 			"at any time. Only a scenario can inject this fault, at moments that it chooses"
-	case "disk-faults", "hung-disks", "zeroed-tails", "pauses", "clock-skew":
+	case "pauses":
+		if s.isCourseCode && stalls.Instrumented.Load() {
+			break
+		}
+		fallthrough
+	case "disk-faults", "hung-disks", "zeroed-tails", "clock-skew":
 		return cmp.Or(s.machineExclusionReason(), s.Excludes[setting])
 	}
 	return s.Excludes[setting]
@@ -172,6 +177,8 @@ func (res *result) markAddedFaults() {
 // of the counter for that class.
 func (res *result) coverageCounter() string {
 	switch {
+	case res.Counters[contract.Idle] > 0 && !contract.AnyFaultStruck(res.Counters):
+		return checks.RanUnstruck
 	case res.Counters[contract.Idle] > 0:
 		return checks.RanNothing // No work was completed during the faults.
 	case res.Counters[contract.Recovered] == 0:

@@ -73,6 +73,10 @@ func TestAimedFaultsFindTheirVictimsAndTimes(t *testing.T) {
 		"isolate=leader@election":      {"1s n/1"},
 		"isolate=follower@election/3s": {"1s n/2", "5s n/3"},
 		"isolate=follower@tick":        {"2s n/2"}, // The first tick is the leader's.
+		"isolate=n/0+leader@2s": {"2s n/0 n/1"},
+		"isolate=leader+pair@tick": {"1s n/1 n/0 n/3"},
+		"isolate=leader+nobody": nil,
+		"isolate=leader+follower+follower+follower+follower+follower": nil,
 		"isolate=pair@tick":            {"3s n/0 n/3"},
 		"isolate=any@tick/3500ms":      {"1s n/1", "5s n/0", "9s n/4"},
 		"isolate=minority@tick":        {"1s n/0 n/1"},
@@ -106,8 +110,8 @@ func TestFaultsThatNeverHappenAreNamed(t *testing.T) {
 		"pause=any@tock (its event did not happen to that machine, or can't be seen in this code)",
 		"30.000000s pause n/1 (its time fell into the setup, or after the end)",
 		"pause=any@20s (its time fell into the setup, or after the end)",
-		"1.000000s pause n/0 (it met nothing that it could affect, such as a write)",
-		"isolate=leader (it met nothing that it could affect, such as a write)",
+		"isolate=leader (it met no message that would have arrived without it)",
+		"1.000000s pause n/0 (that machine was down or idle anyway)",
 	}, lines)
 
 	r := runRotation(t, "", nil)
@@ -116,6 +120,35 @@ func TestFaultsThatNeverHappenAreNamed(t *testing.T) {
 	missed := contract.DescribeFaults(r.run(false).Counters)
 	require.Len(t, missed, 1)
 	require.Contains(t, missed[0].String(), "60.000000s pause n/1")
+}
+
+// Voter is a service whose calls always succeed.
+type Voter struct{}
+
+func (Voter) Vote(int, *int) {}
+
+func TestARequestIsAnEvent(t *testing.T) {
+	vote := func(w *sim.World) {
+		w.AddMachine("voter", func(p *sim.Process) func() {
+			p.Serve(Voter{})
+			return nil
+		}).Start()
+		w.Expose(w.Machine("voter"))
+		w.Dial("n/0", "voter").Call("Voter.Vote", 0, new(int))
+		w.Sleep(time.Second)
+	}
+	for faults, want := range map[string]string{
+		"crash=any@Vote":       "struck once: crash=any@Vote (voter)",
+		"crash=n/0@Voter.Vote": "struck once: crash=n/0@Voter.Vote (n/0)",
+		"crash=n/1@Vote":       "its event did not happen to that machine",
+		"crash=any@Veto":       "there was no such RPC, only Voter.Vote",
+		"drop-replies=100%":    "messages affected: 1",
+		"skew=n/0":             "that machine's code uses no clock",
+	} {
+		res := runRotation(t, faults, vote).run(false)
+		require.True(t, res.OK, res.Failure)
+		require.Contains(t, contract.DescribeFaults(res.Counters)[0].String(), want)
+	}
 }
 
 // A failure that needs a late fault is found, shrunk, and replayed from its file alone.
@@ -190,6 +223,8 @@ func TestWrongTargetsAreRefused(t *testing.T) {
 		faults, refusal string
 	}{
 		{listed, "crash=primary@prepare,crash=n/*@election,isolate=minority", ""},
+		{listed, "partition=leader+n/1@Vote", ""},
+		{listed, "partition=leader+n/2", `no machine "n/2"`},
 		{listed, "crash=laeder", "did you mean leader?"},
 		{listed, "crash=primray@1s", "did you mean primary?"},
 		{listed, "crash=n/2@1s", `no machine "n/2", only n/0 to n/1; did you mean n/0?`},

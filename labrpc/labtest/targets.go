@@ -89,40 +89,50 @@ func abridgeNames(names []string) string {
 // mistakeIn says which word of an aim is no target, or returns "".
 func (t Targets) mistakeIn(aim fault.Aim) string {
 	events := slices.Sorted(maps.Keys(t.Events))
-	if aim.On != "" && !slices.Contains(events, aim.On) {
+	if aim.On != "" && !aim.IsOnRPC() && !slices.Contains(events, aim.On) {
 		return describeUnknown("event", aim.On, events)
 	}
+	for _, whom := range aim.Whoms() {
+		if mistake := t.mistakeInVictim(whom, &aim.Fault); mistake != "" {
+			return mistake
+		}
+	}
+	return ""
+}
+
+// mistakeInVictim says why whom is no role or name that can get f, or returns "".
+func (t Targets) mistakeInVictim(whom string, f *fault.Fault) string {
 	roles := slices.Sorted(maps.Keys(t.Roles))
-	if t.hasMachine(aim.Whom) {
+	if t.hasMachine(whom) {
 		return ""
 	}
-	if aim.Whom == "clients" {
+	if whom == "clients" {
 		return "it has no role clients. Write client for one of them, or client* for all"
 	}
-	if fault.IsClient(aim.Whom) && !aim.Fault.AffectsMessages() {
+	if fault.IsClient(whom) && !f.AffectsMessages() {
 		return "a client takes only faults of the network, such as isolate"
 	}
-	if slices.Contains(roles, aim.Whom) || fault.IsClient(aim.Whom) {
+	if slices.Contains(roles, whom) || fault.IsClient(whom) {
 		return ""
 	}
-	isLeadership := aim.Whom == fault.RoleLeader || aim.Whom == fault.RoleFollower
-	mayBeName := t.Machines == nil && !isLeadership && words.Near(aim.Whom, roles) == nil
+	isLeadership := whom == fault.RoleLeader || whom == fault.RoleFollower
+	mayBeName := t.Machines == nil && !isLeadership && words.Near(whom, roles) == nil
 	if mayBeName {
 		return ""
 	}
-	role, number, _ := strings.Cut(aim.Whom, "/")
+	role, number, _ := strings.Cut(whom, "/")
 	switch {
-	case t.hasMachine(aim.Whom + "/*"):
-		return fmt.Sprintf("it has no machine %q; did you mean %[1]s/*?", aim.Whom)
+	case t.hasMachine(whom + "/*"):
+		return fmt.Sprintf("it has no machine %q; did you mean %[1]s/*?", whom)
 	case slices.Contains(roles, role):
 		return fmt.Sprintf("a role has no number. For a period, write %ss; its machines are %s",
 			role+"/"+number, cmp.Or(abridgeNames(t.Machines), "not listed"))
-	case token.IsExported(aim.Whom):
-		return fmt.Sprintf("it has no machine %q; for an RPC, write *.%[1]s", aim.Whom)
+	case token.IsExported(whom):
+		return fmt.Sprintf("it has no machine %q; for an RPC, write *.%[1]s", whom)
 	case number != "" && t.Machines != nil:
-		return t.describeUnknownMachine(aim.Whom)
+		return t.describeUnknownMachine(whom)
 	}
-	return describeUnknown("role or machine", aim.Whom, slices.Concat(roles, t.Machines))
+	return describeUnknown("role or machine", whom, slices.Concat(roles, t.Machines))
 }
 
 // unknownNameIn says which name in a fault of the user's file is no machine, or returns "".

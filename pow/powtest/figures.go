@@ -7,6 +7,9 @@ import (
 	"6.824/pow"
 )
 
+// deepestReorg names the figure of the most blocks that a node has abandoned at once.
+const deepestReorg = "deepest reorg"
+
 // An arrival is a block's joining the chain of a node.
 type arrival struct {
 	block Hash
@@ -26,6 +29,8 @@ func (n *network) declareFigures() {
 		return len(n.undone), true
 	})
 
+	n.RaisePeak(deepestReorg, 0)
+
 	appeared := map[Hash]time.Duration{}
 	arrived := map[arrival]bool{}
 	n.OnEvent(func(e sim.Event) {
@@ -35,9 +40,7 @@ func (n *network) declareFigures() {
 		}
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		for _, block := range m.Disconnected {
-			n.undone[block] = true
-		}
+		n.countUndone(m.Disconnected)
 		for _, block := range m.Connected {
 			began, isKnown := appeared[block]
 			if !isKnown {
@@ -49,4 +52,12 @@ func (n *network) declareFigures() {
 			arrived[arrival{block, e.Node}] = true
 		}
 	})
+}
+
+// countUndone counts the blocks that a node has abandoned in one move. The caller holds n.mu.
+func (n *network) countUndone(blocks []Hash) {
+	for _, block := range blocks {
+		n.undone[block] = true
+	}
+	n.RaisePeak(deepestReorg, len(blocks))
 }

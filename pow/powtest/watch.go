@@ -180,9 +180,11 @@ func (n *network) recordMove(p *sim.Process, before, after []Block) {
 		n.Count(countReorgs)
 		n.Signal(eventReorg, p.Name())
 	}
+	var abandoned []Hash
 	for _, b := range before[fork:] {
-		n.undone[b.Hash] = true
+		abandoned = append(abandoned, b.Hash)
 	}
+	n.countUndone(abandoned)
 	if !p.Traced() {
 		return
 	}

@@ -54,7 +54,8 @@ func SumsOfAdded(sums map[string]int64, failed, skipped int) Message {
 	idle, unproven := sums[checks.RanNothing], sums[checks.RanUnproven]
 	addIf(complete, Say("%d ran all their own steps", complete))
 	addIf(cutShort, Say("%d were cut short and had at most the standard load", cutShort))
-	addIf(idle, Say("%d did nothing under the faults", idle))
+	addIf(sums[checks.RanUnstruck], Say("%d met no fault", sums[checks.RanUnstruck]))
+	addIf(idle, Say("%d got no answer while the faults lasted", idle))
 	addIf(unproven, Say("%d ended without a check of progress", unproven))
 	addIf(int64(failed), Say("%d failed", failed))
 	parts := []Message{Say("added faults: no runs")}

@@ -101,7 +101,11 @@ func DescribeMisses(sums map[string]int64) (lines []Message) {
 		{checks.MissedOthers, Say("there is no other server; isolate cuts off the clients")},
 		{checks.MissedPersistence, Say("the code has no persistence yet, so it must not crash")},
 		{checks.MissedMethod, Say("there was no such RPC, only %s", strings.Join(methods, ", "))},
-		{checks.MissedEffect, Say("it met nothing that it could affect, such as a write")},
+		{checks.MissedMessages, Say("it met no message that would have arrived without it")},
+		{checks.MissedWrites, Say("that machine wrote nothing meanwhile")},
+		{checks.MissedClock, Say("that machine's code uses no clock. Computing takes no time " +
+			"here: to hold a machine up, use pause")},
+		{checks.MissedEffect, Say("that machine was down or idle anyway")},
 	} {
 		misses := countersOf(sums, reason.prefix)
 		for _, fault := range slices.Sorted(maps.Keys(misses)) {

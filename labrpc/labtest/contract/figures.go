@@ -23,6 +23,8 @@ type Figures struct {
 	// Own holds the lab's own counts by name, such as "elections". It lacks those that could not
 	// be seen in the code under test.
 	Own map[string]int64 `json:"own,omitempty"`
+	// Peaks holds the lab's own figures of which the greatest counts, such as "deepest reorg".
+	Peaks map[string]int64 `json:"peaks,omitempty"`
 
 	// Sweep has the runs of a sweep, each by itself. They are not in the fields above.
 	Sweep []Sample `json:"sweep,omitempty"`
@@ -40,13 +42,13 @@ type Sample struct {
 	Median     time.Duration    `json:"median_ns"`
 	Worst      time.Duration    `json:"worst_ns"`
 	Silence    time.Duration    `json:"silence_ns"`
-	Own        map[string]int64 `json:"own,omitempty"`
+	Own        map[string]int64 `json:"own,omitempty"` // with the peaks
 }
 
 // Sample sums up the figures of one run, which had the given value of a sweep.
 func (f Figures) Sample(point int, value string) Sample {
 	s := Sample{Point: point, Value: value, Answers: f.Answers, Silence: twoDigits(f.Silence),
-		Unanswered: f.Unanswered, Own: f.Own}
+		Unanswered: f.Unanswered, Own: addCounts(maps.Clone(f.Own), f.Peaks)}
 	for _, n := range f.Latencies {
 		s.Answered += n
 	}
@@ -59,6 +61,14 @@ func (f *Figures) AddLatency(latency time.Duration) {
 	f.Latencies = addCounts(f.Latencies, map[time.Duration]int64{twoDigits(latency): 1})
 }
 
+// RaisePeak makes the named one of f.Peaks at least n.
+func (f *Figures) RaisePeak(name string, n int64) {
+	if f.Peaks == nil {
+		f.Peaks = map[string]int64{}
+	}
+	f.Peaks[name] = max(f.Peaks[name], n)
+}
+
 // Add adds the figures of other runs of the same suite.
 func (f *Figures) Add(other Figures) {
 	if other.Answers != "" {
@@ -68,6 +78,9 @@ func (f *Figures) Add(other Figures) {
 	f.Unanswered += other.Unanswered
 	f.Silence = max(f.Silence, other.Silence)
 	f.Own = addCounts(f.Own, other.Own)
+	for name, n := range other.Peaks {
+		f.RaisePeak(name, n)
+	}
 	f.Sweep = append(f.Sweep, other.Sweep...)
 }
 
@@ -94,21 +107,28 @@ func addCounts[K comparable](totals, counts map[K]int64) map[K]int64 {
 	return totals
 }
 
-// Line returns the figures after the name of their suite, in up to two lines. It returns an empty
-// message if there are none.
+// Line returns the figures after the name of their suite, in up to three lines. It returns an
+// empty message if there are none.
 func (f Figures) Line(suite string) Message {
 	var rest []Message
 	if f.Answers != "" {
 		rest = append(rest, Say("longest time without an answer %v", twoDigits(f.Silence)))
 	}
-	for _, name := range slices.Sorted(maps.Keys(f.Own)) {
-		rest = append(rest, Say("%s %d", Term(name), f.Own[name]))
-	}
-	figures := Join(";\n  ", f.describeAnswers(), Join(", ", rest...))
+	rest = append(rest, describeNumbers(f.Own))
+	figures := Join(";\n  ", f.describeAnswers(), Join(", ", rest...), describeNumbers(f.Peaks))
 	if figures.IsZero() {
 		return Message{}
 	}
 	return Say("%s: %s", suite, figures)
+}
+
+// describeNumbers lists the lab's own figures.
+func describeNumbers(byName map[string]int64) Message {
+	var list []Message
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		list = append(list, Say("%s %d", Term(name), byName[name]))
+	}
+	return Join(", ", list...)
 }
 
 // describeAnswers says how many operations were answered, and how fast.

@@ -19,9 +19,10 @@ type Aim struct {
 	Fault Fault
 	// Whom is a role, such as [RoleLeader], or the name of a machine, which may end in *. If
 	// nobody has the role when the fault is due, the fault waits. If several have it, the seed
-	// chooses.
+	// chooses. Several roles or names are joined by +.
 	Whom string
-	// On is the event that the fault waits for, such as [EventElection]. It may be empty.
+	// On is the event that the fault waits for, such as [EventElection], or the name of an RPC,
+	// whose request then is the event. It may be empty.
 	On string
 	// Every is the time from one strike to the next, or with an event the least such time. Zero
 	// means that the fault strikes once.
@@ -45,6 +46,12 @@ const (
 	RoleFollower  = "follower" // another server of a leader's group
 	EventElection = "election" // another server has become the leader of a group
 )
+
+// Whoms returns the roles and names in a.Whom.
+func (a Aim) Whoms() []string { return strings.Split(a.Whom, "+") }
+
+// IsOnRPC reports whether the event of a is an RPC.
+func (a Aim) IsOnRPC() bool { return token.IsExported(a.On) }
 
 // Against returns one strike of a, at the given victims. others are the remaining servers. If
 // there are none, a partition or a cut separates the victims from each other. ok is false if that
@@ -84,6 +91,7 @@ const aimTimesHelp = `  (nothing)          as soon as possible, and for as long 
   @1s..4s  @1s..     from the first time to the second, or to the end
   @EVENT             at the first such event, for 1.5s
   @EVENT..+3s        the same for 3s
+  @RequestVote       when it has just got, or else sent, a request of this RPC
   /2s                this often, for half of that time; also after a time, as in @1s..9s/2s`
 
 // parseAim parses a setting such as "isolate=leader@1s..4s", which has been split at the sign =.
@@ -91,7 +99,7 @@ func parseAim(what, value string) (Aim, error) {
 	aim := Aim{Name: what + "=" + value}
 	value, period := cutPeriod(value)
 	whom, when, hasTime := strings.Cut(value, "@")
-	if isNumeric(whom) && (what == "drop" || what == "delay") {
+	if e, _ := findEffect(what); isNumeric(whom) && e.fault.Kind == KindLink && what == e.name {
 		what, whom = what+":"+whom, "*" // The setting is like drop=30%@1s..4s.
 	}
 	if name, amount, found := strings.Cut(whom, ":"); found {
@@ -106,8 +114,12 @@ func parseAim(what, value string) (Aim, error) {
 		return aim, err
 	}
 	aim.Whom, aim.Fault.Method = cutMethod(whom)
-	if aim.Fault.Method != "" && !aim.Fault.AffectsMessages() {
-		return aim, fmt.Errorf("%s affects no messages, so it can't be aimed at an RPC", what)
+	if slices.Contains(aim.Whoms(), "") {
+		return aim, fmt.Errorf("+ joins names or roles, as in %s=leader+follower", what)
+	}
+	if method := aim.Fault.Method; method != "" && !aim.Fault.AffectsMessages() {
+		return aim, fmt.Errorf("%s affects no messages, so it can't be aimed at an RPC. To strike "+
+			"when one arrives, write %[1]s=%s@%s", what, aim.Whom, method)
 	}
 	if period != "" {
 		if aim.Every, err = parseTime("a period", period, shortestPeriod); err != nil {
@@ -128,7 +140,7 @@ func parseAim(what, value string) (Aim, error) {
 	if aim.Every > 0 && aim.Fault.For >= aim.Every {
 		return aim, errors.New("a fault must be shorter than its period")
 	}
-	sample, _ := aim.Against([]string{aim.Whom}, []string{"*"})
+	sample, _ := aim.Against(aim.Whoms(), []string{"*"})
 	return aim, sample.Check()
 }
 
@@ -241,6 +253,7 @@ func AimHelp(takes func(Fault) bool, targets string) string {
 	}
 	lines = append(lines,
 		"  A fault of the network may be for one RPC, as in drop:100%=*.RequestVote.",
+		"  + joins several victims, as in partition=leader+follower.",
 		"  The amount after a colon is optional. The time is one of:",
 		aimTimesHelp, targets)
 	return strings.Join(lines, "\n")

@@ -26,7 +26,8 @@ type effect struct {
 var effects = []effect{
 	{name: "crash", doc: "crash it, with the loss of unsynced writes, and restart it at the end",
 		fault: Fault{Kind: KindCrash, Mode: disk.Lose}},
-	{name: "pause", doc: "stop it, as in a long garbage collection", fault: Fault{Kind: KindPause}},
+	{name: "pause", doc: "stop it, as in a long garbage collection; that makes a straggler",
+		fault: Fault{Kind: KindPause}},
 	{name: "isolate", doc: "cut it off from servers and clients", fault: Fault{Kind: KindIsolate}},
 	{name: "partition", doc: "cut it off from the other servers; clients still reach it",
 		fault: Fault{Kind: KindPartition}},
@@ -38,8 +39,12 @@ var effects = []effect{
 	{name: "hold", doc: "deliver its messages only at the end", fault: Fault{Kind: KindHold}},
 	{name: "drop", doc: "lose this share of its messages", fault: Fault{Kind: KindLink},
 		amount: "30%", setAmount: setDropRate},
+	{name: "drop-replies", doc: "the same for replies only, so the requests are executed",
+		fault: Fault{Kind: KindLink}, amount: "30%", setAmount: setReplyDropRate},
 	{name: "delay", doc: "let its messages take up to this long", fault: Fault{Kind: KindLink},
 		amount: "100ms", setAmount: setDelay},
+	{name: "late", doc: "let a tenth of its messages, or of their duplicates, come this late",
+		fault: Fault{Kind: KindLink}, amount: "2s", setAmount: setLateness},
 	{name: "duplicate", doc: "deliver this share of its messages twice",
 		fault: Fault{Kind: KindLink}, amount: "30%", setAmount: setDuplicateRate},
 	{name: "skew", doc: "let its clock run this many times as fast", fault: Fault{Kind: KindSkew},
@@ -86,6 +91,18 @@ func parseEffect(what string) (Fault, error) {
 func setDropRate(f *Fault, text string) error {
 	percent, err := parsePercent("drop", text)
 	f.Link = dropping(percent)
+	return err
+}
+
+func setReplyDropRate(f *Fault, text string) error {
+	percent, err := parsePercent("drop-replies", text)
+	f.Link = &labrpc.Conditions{DropReply: percent / 100}
+	return err
+}
+
+func setLateness(f *Fault, text string) error {
+	lateness, err := parseTime("late", text, time.Millisecond)
+	f.Link = &labrpc.Conditions{Reorder: 0.1, ReorderBy: labrpc.Constant(lateness)}
 	return err
 }
 

@@ -44,7 +44,8 @@ func (w *World) startAddedAim(target fault.Aim, actor string) {
 		mayHit:  func(machine string) bool { return w.mayGetAddedFault(&target.Fault, machine) },
 		inject: func(f fault.Fault, victims []string) {
 			// A pattern also stands for the machines that come later.
-			isPattern := strings.HasSuffix(target.Whom, "*") && f.Nodes != nil
+			isPattern := strings.HasSuffix(target.Whom, "*") && len(target.Whoms()) == 1
+			isPattern = isPattern && f.Nodes != nil
 			if isPattern && f.AffectsMessages() && !w.sparesSome() {
 				f.Nodes, victims = []string{target.Whom}, []string{target.Whom}
 			}

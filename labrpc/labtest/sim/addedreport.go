@@ -17,6 +17,8 @@ type setting struct {
 	name     string
 	obstacle string // why it has not struck: a prefix of a counter, such as [checks.MissedEvent]
 	strikes  []*strike
+
+	awaitedRPC string // the event at which it strikes, if that is an RPC
 }
 
 // A strike is one fault that a setting has begun. It has an effect if it has hits.
@@ -116,17 +118,32 @@ func (w *World) countStrike(name string, s *strike) {
 
 // countMiss counts a setting that has had no effect, under the reason.
 func (w *World) countMiss(s *setting) {
-	if len(s.strikes) == 0 {
-		w.Count(s.obstacle + s.name)
-		return
-	}
 	methods := slices.Collect(maps.Keys(w.aiming.methods))
-	if f := s.strikes[0].fault; f.Method == "" || slices.ContainsFunc(methods, f.SelectsMethod) {
-		w.Count(checks.MissedEffect + s.name)
-		return
+	wasCalled := func(method string) bool {
+		selector := fault.Fault{Method: method}
+		return method == "" || slices.ContainsFunc(methods, selector.SelectsMethod)
 	}
-	w.Count(checks.MissedMethod + s.name)
-	for _, method := range methods {
-		w.Count(checks.Called + method)
+	reason := s.obstacle
+	if len(s.strikes) > 0 {
+		switch f := s.strikes[0].fault; {
+		case !wasCalled(f.Method):
+			reason = checks.MissedMethod
+		case f.AffectsMessages():
+			reason = checks.MissedMessages
+		case f.AffectsWrites():
+			reason = checks.MissedWrites
+		case f.Kind == fault.KindSkew:
+			reason = checks.MissedClock
+		default:
+			reason = checks.MissedEffect
+		}
+	} else if !wasCalled(s.awaitedRPC) {
+		reason = checks.MissedMethod
+	}
+	w.Count(reason + s.name)
+	if reason == checks.MissedMethod {
+		for _, method := range methods {
+			w.Count(checks.Called + method)
+		}
 	}
 }

@@ -92,7 +92,7 @@ func (w *World) startAim(a *aim, maxOffset time.Duration) {
 	if a.Every > 0 && a.On == "" && a.due == w.Now() {
 		a.due += time.Duration(a.random.Int64N(int64(maxOffset)))
 	}
-	if fault.IsClient(a.Whom) || a.Fault.Method != "" {
+	if slices.ContainsFunc(a.Whoms(), fault.IsClient) || a.Fault.Method != "" || a.IsOnRPC() {
 		w.watchRequests()
 	}
 	if a.On != "" {
@@ -100,9 +100,16 @@ func (w *World) startAim(a *aim, maxOffset time.Duration) {
 		w.aiming.hasEvents.Store(true)
 	}
 	w.mu.Lock()
+	isNewEvent := !slices.ContainsFunc(w.aiming.aims, func(b *aim) bool { return b.On == a.On })
 	w.aiming.aims = append(w.aiming.aims, a)
 	w.mu.Unlock()
 
+	if a.IsOnRPC() {
+		a.awaitedRPC = a.On
+		if isNewEvent {
+			w.signalRequests(a.On)
+		}
+	}
 	if a.On == "" {
 		w.spawn(a.actor, func() { w.strikeOnTime(a) })
 	}
@@ -116,7 +123,7 @@ func (w *World) strikeOnTime(a *aim) {
 	actor := &Actor{World: w, name: a.actor}
 	actor.Sleep(a.due - w.Now())
 	for !a.isOver() && !a.hasExpired(w.Now()) {
-		victims := w.drawVictims(actor, a)
+		victims := w.findVictims(actor, a, nil)
 		if victims == nil {
 			actor.Sleep(rolePollInterval)
 			continue
@@ -173,7 +180,7 @@ func (w *World) Signal(event string, concerned ...string) {
 
 // strikeAtEvent lets a strike if the event that has just happened concerns one of its victims.
 func (w *World) strikeAtEvent(actor *Actor, a *aim, concerned []string) {
-	victims := w.concernedVictims(actor, a, concerned)
+	victims := w.findVictims(actor, a, concerned)
 	// Another event of this instant may have come first.
 	if victims == nil || !slices.Contains(w.aimsAt(a.On), a) {
 		return

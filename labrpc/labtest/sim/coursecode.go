@@ -62,6 +62,18 @@ func (w *World) withGoroutineStop(p *Process, stop func()) func() {
 	}
 }
 
+// gateOfCourseCode returns [Process.Gate] for instrumented code, whose goroutines have no names.
+// After a pause they go on in the order in which they have arrived.
+func (p *Process) gateOfCourseCode() func() {
+	p.machine.markUsed(usesGate)
+	var arrivals atomic.Int64
+	return func() {
+		if p.Paused() {
+			p.GateOf(fmt.Sprintf("goroutine %09d", arrivals.Add(1)))
+		}
+	}
+}
+
 // ObserveKilled lets the goroutines of course code keep running after Kill, instead of stopping
 // them by force. It is for scenarios that check how a killed server behaves.
 func (w *World) ObserveKilled() { w.cluster.observesKilled.Store(true) }

@@ -19,6 +19,7 @@ type figures struct {
 	answers string  // the label of the number of answers
 	waits   []*wait // the operations outside of any history
 	own     []ownFigure
+	peaks   contract.Figures // has nothing else
 }
 
 // A wait is the time from an operation's call to its answer.
@@ -64,9 +65,20 @@ func (w *World) DeclareFigure(name string, count func() (n int, known bool)) {
 	w.figures.own = append(w.figures.own, ownFigure{name: name, count: count})
 }
 
+// RaisePeak reports a value of a figure of which the greatest counts, such as "deepest reorg". It
+// is shown like those of [World.DeclareFigure].
+func (w *World) RaisePeak(name string, n int) {
+	if !w.HasAddedFaults() || w.rec.isClosed() {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.figures.peaks.RaisePeak(name, int64(n))
+}
+
 // collectFigures returns the figures of a run that has ended.
 func (w *World) collectFigures() contract.Figures {
-	var all contract.Figures
+	all := w.figures.peaks
 	if !w.HasAddedFaults() {
 		return all
 	}

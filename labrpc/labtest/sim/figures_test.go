@@ -38,6 +38,8 @@ func TestFiguresCoverHistoriesAndWhatTheSuiteAdds(t *testing.T) {
 		w.DeclareFigure("seen", func() (int, bool) { return 2, true })
 		w.DeclareFigure("seen in part", func() (int, bool) { return 0, false })
 		w.DeclareFigure("seen in part", func() (int, bool) { return 1, true })
+		w.RaisePeak("peak", 2)
+		w.RaisePeak("peak", 1)
 		history := NewHistory(w, anyAnswerIsRight)
 		first := history.Invoke(0, 0)
 		w.Sleep(time.Second)
@@ -53,6 +55,7 @@ func TestFiguresCoverHistoriesAndWhatTheSuiteAdds(t *testing.T) {
 		Unanswered: 1,
 		Silence:    2 * time.Second,
 		Own:        map[string]int64{"seen": 3},
+		Peaks: map[string]int64{"peak": 2},
 	}, Run(t, Config{Added: fault.Added{Drop: 1}}, scenario).Figures)
 	require.Zero(t, Run(t, Config{}, scenario).Figures)
 }

@@ -63,6 +63,9 @@ func (w *World) newOwner(name string, p *Process) *stalls.Owner {
 		kind = "process"
 		name = fmt.Sprintf("%s.%d", name, p.incarnation)
 		owner.Restarted = p.incarnation > 1
+		if w.config.Learners && w.added != nil && stalls.Instrumented.Load() {
+			owner.WaitOutPause = p.gateOfCourseCode()
+		}
 	}
 	owner.Group = goroutine.NewGroup(owner, bubble.RunLabel, w.bubble.Label, kind, name)
 	w.mu.Lock()

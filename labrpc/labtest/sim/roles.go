@@ -110,15 +110,39 @@ func (w *World) groupFrom(first string) []string {
 	return slices.Concat(group[i:], group[:i])
 }
 
-// drawVictims returns a random candidate of a, or nil if there is none. It asks no more finders
-// than it must.
-func (w *World) drawVictims(actor *Actor, a *aim) []string {
-	finders := w.findersOf(a.Whom)
-	if finders == nil {
-		return w.namedVictims(a)
+// findVictims returns the victims of one strike of a, or nil unless each of its roles and names
+// has some. The first of these must be among concerned, if that is not empty.
+func (w *World) findVictims(actor *Actor, a *aim, concerned []string) (victims []string) {
+	for i, whom := range a.Whoms() {
+		var found []string
+		if i == 0 && len(concerned) > 0 {
+			found = w.concernedVictims(actor, a, whom, concerned)
+		} else {
+			found = w.drawVictims(actor, a, whom, victims)
+		}
+		if found == nil {
+			return nil
+		}
+		for _, name := range found {
+			if !slices.Contains(victims, name) {
+				victims = append(victims, name)
+			}
+		}
 	}
+	return victims
+}
+
+// drawVictims returns a random candidate for whom that is not taken yet, or nil if there is none.
+// It asks no more finders than it must.
+func (w *World) drawVictims(actor *Actor, a *aim, whom string, taken []string) []string {
+	finders := w.findersOf(whom)
+	if finders == nil {
+		return w.namedVictims(a, whom)
+	}
+	isTaken := func(candidate []string) bool { return slices.Contains(taken, candidate[0]) }
 	for _, i := range a.random.Perm(len(finders)) {
-		switch candidates := w.candidates(actor, a, finders[i]); len(candidates) {
+		candidates := slices.DeleteFunc(w.candidates(actor, a, finders[i]), isTaken)
+		switch len(candidates) {
 		case 0:
 		case 1:
 			return candidates[0]
@@ -129,15 +153,12 @@ func (w *World) drawVictims(actor *Actor, a *aim) []string {
 	return nil
 }
 
-// concernedVictims returns the candidate of a that has the earliest machine of concerned, or nil.
-func (w *World) concernedVictims(actor *Actor, a *aim, concerned []string) []string {
-	if len(concerned) == 0 {
-		return w.drawVictims(actor, a)
-	}
-	finders := w.findersOf(a.Whom)
+// concernedVictims returns the candidate for whom with the earliest machine of concerned, or nil.
+func (w *World) concernedVictims(actor *Actor, a *aim, whom string, concerned []string) []string {
+	finders := w.findersOf(whom)
 	var candidates [][]string
 	if finders == nil {
-		candidates = append(candidates, w.namedVictims(a))
+		candidates = append(candidates, w.namedVictims(a, whom))
 	}
 	for _, find := range finders {
 		candidates = append(candidates, w.candidates(actor, a, find)...)
@@ -167,11 +188,11 @@ func (w *World) candidates(actor *Actor, a *aim, find finder) (candidates [][]st
 	return candidates
 }
 
-// namedVictims returns the machines or clients that a names and may hit, or nil if there are none.
+// namedVictims returns the machines or clients of a name that a may hit, or nil if there are none.
 // The name * stands for the servers alone.
-func (w *World) namedVictims(a *aim) []string {
+func (w *World) namedVictims(a *aim, whom string) []string {
 	named := slices.DeleteFunc(w.everybody(), func(name string) bool {
-		return !fault.Matches(a.Whom, name) || fault.IsClient(name) != fault.IsClient(a.Whom)
+		return !fault.Matches(whom, name) || fault.IsClient(name) != fault.IsClient(whom)
 	})
 	if len(named) == 0 {
 		w.noteObstacle(a.setting, checks.MissedName)
@@ -213,6 +234,16 @@ func (w *World) watchRequests() {
 		w.aiming.methods[e.Method] = true
 		if fault.IsClient(e.From) {
 			w.aiming.lastRequest[e.From] = w.Now()
+		}
+	})
+}
+
+// signalRequests makes each arrival of a request an event, if its RPC has the given name.
+func (w *World) signalRequests(method string) {
+	selector := fault.Fault{Method: method}
+	w.OnMessage(func(e *labrpc.Event) {
+		if e.Kind == labrpc.Delivered && selector.SelectsMethod(e.Method) && w.Awaits(method) {
+			w.Signal(method, e.To, e.From)
 		}
 	})
 }

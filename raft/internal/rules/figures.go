@@ -9,30 +9,43 @@ import (
 )
 
 // CountElections adds the elections among these servers to the figures of a run with added faults.
-// It counts the terms in which a server has asked for votes and then sent a leader's request. The
-// figure is unknown if it finds none, as when the RPCs have unusual names.
+// The figure is unknown if it finds none, as when the RPCs have unusual names.
 func CountElections(w *sim.World, servers []string) {
+	terms := TimeElections(w, servers)
+	w.DeclareFigure("elections", func() (int, bool) { return len(terms), len(terms) > 0 })
+}
+
+// TimeElections adds the slowest change of leader to those figures. It lasts from the time at
+// which a majority has last heard a leader until the first request of the next one. The result
+// collects the terms in which a server has asked for votes and then sent a leader's request.
+func TimeElections(w *sim.World, servers []string) (terms map[int]bool) {
 	if !w.HasAddedFaults() {
-		return
+		return nil
 	}
-	terms := map[int]bool{}
+	terms = map[int]bool{}
 	hasAskedForVotes := map[string]bool{} // Only such a server's requests are worth decoding.
+	heard := make([]time.Duration, len(servers))
 	w.OnMessage(func(e *labrpc.Event) {
-		if e.Kind != labrpc.Sent || !slices.Contains(servers, e.From) {
+		from, to := slices.Index(servers, e.From), slices.Index(servers, e.To)
+		if from < 0 || to < 0 || e.Kind != labrpc.Sent && e.Kind != labrpc.Delivered {
 			return
 		}
-		kind := GuessByMethod(e.Method)
-		if kind == names.VoteRPC {
+		switch kind := GuessByMethod(e.Method); {
+		case kind == names.VoteRPC && e.Kind == labrpc.Sent:
 			hasAskedForVotes[e.From] = true
-		}
-		if kind != names.AppendRPC || !hasAskedForVotes[e.From] {
-			return
-		}
-		term := FieldOf(e.Body(), names.Term)
-		if term.IsValid() && !terms[term.Number()] {
-			terms[term.Number()] = true
-			hasAskedForVotes[e.From] = false
+		case kind == names.AppendRPC && e.Kind == labrpc.Delivered:
+			heard[from], heard[to] = w.Now(), w.Now()
+		case kind == names.AppendRPC && hasAskedForVotes[e.From]:
+			term := FieldOf(e.Body(), names.Term)
+			if !term.IsValid() || terms[term.Number()] {
+				return
+			}
+			terms[term.Number()], hasAskedForVotes[e.From] = true, false
+			if byMajority := slices.Sorted(slices.Values(heard))[(len(heard)-1)/2]; byMajority > 0 {
+				w.RaisePeak("slowest change of leader in ms",
+					int((w.Now() - byMajority).Milliseconds()))
+			}
 		}
 	})
-	w.DeclareFigure("elections", func() (int, bool) { return len(terms), len(terms) > 0 })
+	return terms
 }

@@ -25,6 +25,8 @@ const (
 	// RanOnlyLoad means that the scenario stopped early, and only the suite's standard client
 	// workload, if any, continued.
 	RanOnlyLoad = "runs cut short for the standard load"
+	// RanUnstruck means that no fault has had an effect.
+	RanUnstruck = "runs in which no added fault struck"
 	// RanNothing means that no work was completed during the faults.
 	RanNothing = "runs that did nothing under the added faults"
 	// RanUnproven means that the run ended without verifying that the system makes progress again
@@ -40,6 +42,9 @@ const (
 	MissedRole        = "fault without its role: "
 	MissedName        = "fault without its machine: "
 	MissedEffect      = "fault without an effect: "
+	MissedMessages    = "fault without a message: "
+	MissedWrites      = "fault without a write: "
+	MissedClock       = "fault without a clock: "
 	MissedSpared      = "fault on a spared machine: "
 	MissedOthers      = "fault without other servers: "
 	MissedPersistence = "fault without persistence: "

@@ -40,7 +40,7 @@ func (o *Owner) Stop(grace int) {
 	s.stopping.Store(true)
 }
 
-// BlockIfStopped blocks as long as the process of the calling goroutine is stopped.
+// BlockIfStopped blocks as long as the process of the calling goroutine is stopped or paused.
 //
 // It also reports the virtual time to the watchdog, which aborts runs whose virtual time stops
 // advancing. Without the report, the watchdog could mistake a slow loop that does sleep for a busy
@@ -51,6 +51,9 @@ func BlockIfStopped() {
 		return
 	}
 	o.NoteTime()
+	if o.WaitOutPause != nil {
+		o.WaitOutPause()
+	}
 	if !o.stopper.stopping.Load() {
 		return
 	}

@@ -26,6 +26,8 @@ type Owner struct {
 	Panicking func(value any) (report func())
 	// NoteTime reports the virtual time to the watchdog, which aborts a run whose time stops.
 	NoteTime func()
+	// WaitOutPause, if not nil, blocks while the owner's machine is paused.
+	WaitOutPause func()
 	// NewSibling creates an actor with the owner's name, and moves the calling goroutine to it.
 	NewSibling func() *Owner
 	// NewServer creates an actor that handles the named server's requests from now on, and moves

@@ -32,12 +32,19 @@ type owners struct {
 	tells   bool               // moves and refusals go into the story
 	told    map[[2]string]bool // see tellOnce
 	shown   holders
+	moves   map[move]bool // the installs that a group has confirmed
 
 	service atomic.Pointer[string] // what clients call the groups' servers; nil until one does
 }
 
 // A holding is a shard at a group.
 type holding struct{ gid, shard int }
+
+// A move is a shard's coming to a group, for the configuration with a number.
+type move struct {
+	holding
+	num int
+}
 
 // A tenure has the highest numbers of the installs that were sent to a group for a shard, and of
 // the freezes and deletes that the group has confirmed.
@@ -60,7 +67,8 @@ type request struct {
 
 func watchOwners(w *sim.World) *owners {
 	o := &owners{w: w, shards: map[holding]*tenure{}, calls: map[call]request{},
-		first: map[uint64]tenure{}, told: map[[2]string]bool{}}
+		first: map[uint64]tenure{}, told: map[[2]string]bool{}, moves: map[move]bool{}}
+	w.DeclareFigure("moved shards", func() (int, bool) { return len(o.moves), !o.unknown })
 	w.OnMessage(func(e *labrpc.Event) {
 		hasBody := e.Kind == labrpc.Sent || e.Kind == labrpc.Replied
 		entersGroup := group(e.To) != 0 && group(e.From) != group(e.To)
@@ -169,6 +177,8 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 	switch q.kind {
 	case "Freeze":
 		t.frozen = max(t.frozen, q.num)
+	case "Install":
+		o.moves[move{q.holding, q.num}] = true
 	case "Delete":
 		t.deleted = max(t.deleted, q.num)
 	case "Get":

@@ -21,23 +21,45 @@ const generalFigures = ` [1-9]\d*, (unanswered \d+, )?median latency \S+s, worst
 func TestEachLabEndsWithItsFigures(t *testing.T) {
 	tier.Long(t, buildsCode)
 	const elected = "operations answered" + generalFigures + `elections [1-9]`
+	const changed = `\d*;\n  slowest change of leader in ms [1-9]\d\d`
 	const job = "jobs done" + generalFigures + `repeated calls of Reduce \d+, repeated map tasks`
 	course := repository(t, "2022", "")
 	for _, c := range []struct{ scenario, code, figures string }{
-		{"raft/TestBasicAgree2B", "", "raft: " + elected},
+		{"raft/TestBasicAgree2B", "", "raft: " + elected + changed},
 		{"raft/TestBasicAgree2B", course, "raft: " + elected},
 		{"kvraft/TestBasic3A", "", "kvraft: " + elected},
-		{"kvraft/TestBasic3A", course, "kvraft: " + elected},
+		{"kvraft/TestBasic3A", course, "kvraft: " + elected + changed},
 		{"shardctrler/TestBasic", "", "shardctrler: " + elected},
 		{"shardkv/TestJoinLeave", "", "shardkv: " + elected + `\d*, moved shards [1-9]`},
+		{"shardkv1/TestJoinLeaveBasic5A", "", "shardkv1: " + elected + `\d*, moved shards [1-9]`},
 		{"mr/TestWordCount", "", "mr: " + job + " [1-9]"},
 		{"mr/TestCrashWorker", mapReduce(t, ""), "mr: " + job + " [1-9]"},
-		{"pow/TestPartition", "", "pow: blocks received" + generalFigures + "undone blocks [1-9]"},
+		{"pow/TestPartition", "", "pow: blocks received" + generalFigures +
+			`undone blocks [1-9]\d*;\n  deepest reorg [1-9]`},
 	} {
 		out, _ := onCode(t, command.Success, c.code, "run", c.scenario, "-seed=1",
 			"-inject=crash=1s")
 		require.Regexp(t, "\n"+c.figures, out)
 	}
+}
+
+// A follower whose goroutines went on would raise its term again and again.
+func TestAPauseStopsTheGoroutinesOfCourseCode(t *testing.T) {
+	tier.Long(t, buildsCode)
+	course := repository(t, "2022", "")
+	sentBy := func(fault string) (requests int) {
+		out, _ := onCode(t, command.Success, course, "run", "raft/TestBasicAgree2B", "-seed=1",
+			"-inject="+fault+"=raft/0@3s..8s", "-page", t.TempDir())
+		for _, e := range traceBeside(t, pageIn(t, out)).Events {
+			isDuring := e.At > 3001*time.Millisecond && e.At < 8*time.Second
+			if isDuring && e.Kind == trace.KindSent && e.Node == "raft/0" {
+				requests++
+			}
+		}
+		return requests
+	}
+	require.Positive(t, sentBy("hold"))
+	require.Zero(t, sentBy("pause"))
 }
 
 func TestTableCountsFaultsAndNotTheirMessages(t *testing.T) {

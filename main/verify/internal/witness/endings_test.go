@@ -348,5 +348,5 @@ func TestTheSummarySaysWhatRunsDidUnderAddedFaults(t *testing.T) {
 		w.Require(w.Seed() < 4 || w.Counter("fault:link") == 0, "liveness", "", "too slow")
 	}).Test, "-lab.inject=delay=10ms", "-lab.seeds=10")
 	require.Contains(t, out, "of 10 runs, 2 ran all their own steps, 3 were cut short and had "+
-		"at most the standard load, 1 did nothing under the faults, 4 failed\n")
+		"at most the standard load, 1 met no fault, 4 failed\n")
 }
