@@ -9,6 +9,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/checks"
+	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/sim"
 )
 

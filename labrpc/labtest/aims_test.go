@@ -73,14 +73,14 @@ func TestAimedFaultsFindTheirVictimsAndTimes(t *testing.T) {
 		"isolate=leader@election":      {"1s n/1"},
 		"isolate=follower@election/3s": {"1s n/2", "5s n/3"},
 		"isolate=follower@tick":        {"2s n/2"}, // The first tick is the leader's.
-		"isolate=n/0+leader@2s": {"2s n/0 n/1"},
-		"isolate=leader+pair@tick": {"1s n/1 n/0 n/3"},
-		"isolate=leader+nobody": nil,
+		"isolate=n/0+leader@2s":        {"2s n/0 n/1"},
+		"isolate=leader+pair@tick":     {"1s n/1 n/0 n/3"},
+		"isolate=leader+nobody":        nil,
 		"isolate=leader+follower+follower+follower+follower+follower": nil,
-		"isolate=pair@tick":            {"3s n/0 n/3"},
-		"isolate=any@tick/3500ms":      {"1s n/1", "5s n/0", "9s n/4"},
-		"isolate=minority@tick":        {"1s n/0 n/1"},
-		"isolate=majority@tick":        {"1s n/0 n/1 n/2"},
+		"isolate=pair@tick":       {"3s n/0 n/3"},
+		"isolate=any@tick/3500ms": {"1s n/1", "5s n/0", "9s n/4"},
+		"isolate=minority@tick":   {"1s n/0 n/1"},
+		"isolate=majority@tick":   {"1s n/0 n/1 n/2"},
 	} {
 		r := runRotation(t, faults, nil)
 		require.True(t, r.run(true).OK, faults)

@@ -3,6 +3,7 @@ package fault
 import (
 	"errors"
 	"fmt"
+	"go/token"
 	"regexp"
 	"slices"
 	"strings"
@@ -118,8 +119,8 @@ func parseAim(what, value string) (Aim, error) {
 		return aim, fmt.Errorf("+ joins names or roles, as in %s=leader+follower", what)
 	}
 	if method := aim.Fault.Method; method != "" && !aim.Fault.AffectsMessages() {
-		return aim, fmt.Errorf("%s affects no messages, so it can't be aimed at an RPC. To strike "+
-			"when one arrives, write %[1]s=%s@%s", what, aim.Whom, method)
+		return aim, fmt.Errorf("%s affects no messages, so it can't be aimed at an RPC. To "+
+			"strike when one arrives, write %[1]s=%s@%s", what, aim.Whom, method)
 	}
 	if period != "" {
 		if aim.Every, err = parseTime("a period", period, shortestPeriod); err != nil {

@@ -106,7 +106,7 @@ func TestMistakesInAims(t *testing.T) {
 		"file=a.jsonl,b.jsonl":        "two files of faults",
 		"drop=0%,drop=10%":            "drop is given twice",
 		"crash=leader.RequestVote":    "can't be aimed at an RPC",
-		"crash=leader+": "+ joins names or roles",
+		"crash=leader+":               "+ joins names or roles",
 		"file=":                       "file takes the name of a file",
 		"slow-disk:fast=leader@1s..":  "slow-disk takes a time",
 		"delay:fast=leader@1s..+10ms": "delay takes a time",

@@ -55,7 +55,7 @@ func TestFiguresCoverHistoriesAndWhatTheSuiteAdds(t *testing.T) {
 		Unanswered: 1,
 		Silence:    2 * time.Second,
 		Own:        map[string]int64{"seen": 3},
-		Peaks: map[string]int64{"peak": 2},
+		Peaks:      map[string]int64{"peak": 2},
 	}, Run(t, Config{Added: fault.Added{Drop: 1}}, scenario).Figures)
 	require.Zero(t, Run(t, Config{}, scenario).Figures)
 }

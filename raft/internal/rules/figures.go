@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"time"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/sim"
@@ -41,7 +42,8 @@ func TimeElections(w *sim.World, servers []string) (terms map[int]bool) {
 				return
 			}
 			terms[term.Number()], hasAskedForVotes[e.From] = true, false
-			if byMajority := slices.Sorted(slices.Values(heard))[(len(heard)-1)/2]; byMajority > 0 {
+			byMajority := slices.Sorted(slices.Values(heard))[(len(heard)-1)/2]
+			if byMajority > 0 {
 				w.RaisePeak("slowest change of leader in ms",
 					int((w.Now() - byMajority).Milliseconds()))
 			}
