@@ -40,7 +40,10 @@ func (n *network) declareFigures() {
 		}
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		n.countUndone(m.Disconnected)
+		for _, block := range m.Disconnected {
+			n.undone[block] = true
+		}
+		n.RaisePeak(deepestReorg, len(m.Disconnected))
 		for _, block := range m.Connected {
 			began, isKnown := appeared[block]
 			if !isKnown {
@@ -52,12 +55,4 @@ func (n *network) declareFigures() {
 			arrived[arrival{block, e.Node}] = true
 		}
 	})
-}
-
-// countUndone counts the blocks that a node has abandoned in one move. The caller holds n.mu.
-func (n *network) countUndone(blocks []Hash) {
-	for _, block := range blocks {
-		n.undone[block] = true
-	}
-	n.RaisePeak(deepestReorg, len(blocks))
 }

@@ -180,11 +180,10 @@ func (n *network) recordMove(p *sim.Process, before, after []Block) {
 		n.Count(countReorgs)
 		n.Signal(eventReorg, p.Name())
 	}
-	var abandoned []Hash
 	for _, b := range before[fork:] {
-		abandoned = append(abandoned, b.Hash)
+		n.undone[b.Hash] = true
 	}
-	n.countUndone(abandoned)
+	n.RaisePeak(deepestReorg, len(before)-fork)
 	if !p.Traced() {
 		return
 	}
