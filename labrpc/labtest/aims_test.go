@@ -122,6 +122,12 @@ func TestFaultsThatNeverHappenAreNamed(t *testing.T) {
 	require.Contains(t, missed[0].String(), "60.000000s pause n/1")
 }
 
+func TestACutIsOnlyBetweenItsVictims(t *testing.T) {
+	strikes := runRotation(t, "cut=leader+pair@2s", nil).runOnce("", nil).outcome.Injected
+	require.Len(t, strikes, 1)
+	require.Equal(t, [][]string{{"n/1"}, {"n/0", "n/3"}}, strikes[0].Groups)
+}
+
 // Voter is a service whose calls always succeed.
 type Voter struct{}
 

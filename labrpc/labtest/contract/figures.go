@@ -11,6 +11,8 @@ import (
 // Figures say how the system has fared in runs with added faults, so that two settings can be
 // compared. All times are virtual. The zero value stands for no run.
 type Figures struct {
+	// Runs is the number of runs, without those of a sweep.
+	Runs int `json:"runs,omitempty"`
 	// Answers is the label of the number of answers, such as "operations answered". It is empty if
 	// no operation was seen. The next three fields are then unset.
 	Answers string `json:"answers,omitempty"`
@@ -75,6 +77,7 @@ func (f *Figures) Add(other Figures) {
 		f.Answers = other.Answers
 	}
 	f.Latencies = addCounts(f.Latencies, other.Latencies)
+	f.Runs += other.Runs
 	f.Unanswered += other.Unanswered
 	f.Silence = max(f.Silence, other.Silence)
 	f.Own = addCounts(f.Own, other.Own)
@@ -118,6 +121,9 @@ func (f Figures) Line(suite string) Message {
 	figures := Join(";\n  ", f.describeAnswers(), Join(", ", rest...), describeNumbers(f.Peaks))
 	if figures.IsZero() {
 		return Message{}
+	}
+	if f.Runs > 1 {
+		return Say("%s, %d runs together: %s", suite, f.Runs, figures)
 	}
 	return Say("%s: %s", suite, figures)
 }

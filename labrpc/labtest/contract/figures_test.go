@@ -13,7 +13,7 @@ func TestFiguresOfSeveralRunsAddUp(t *testing.T) {
 	fast.AddLatency(time.Millisecond)
 	fast.AddLatency(2 * time.Millisecond)
 	fast.AddLatency(3140 * time.Microsecond)
-	slow := Figures{Answers: "jobs done", Silence: 1260 * time.Millisecond, Unanswered: 2,
+	slow := Figures{Runs: 2, Answers: "jobs done", Silence: 1260 * time.Millisecond, Unanswered: 2,
 		Own: map[string]int64{"moves": 2, "elections": 0}}
 	slow.AddLatency(time.Second)
 	slow.AddLatency(1260 * time.Millisecond)
@@ -26,8 +26,9 @@ func TestFiguresOfSeveralRunsAddUp(t *testing.T) {
 		require.NoError(t, json.Unmarshal(stored, &loaded))
 		sum.Add(loaded)
 	}
-	require.Equal(t, "lab: jobs done 5, unanswered 2, median latency 3.1ms, worst 1.3s;\n"+
-		"  longest time without an answer 1.3s, elections 0, moves 3", sum.Line("lab").String())
+	require.Equal(t, "lab, 2 runs together: jobs done 5, unanswered 2, median latency 3.1ms, "+
+		"worst 1.3s;\n  longest time without an answer 1.3s, elections 0, moves 3",
+		sum.Line("lab").String())
 }
 
 func TestFiguresSayOnlyWhatIsKnown(t *testing.T) {

@@ -14,6 +14,10 @@ import (
 // Table returns a heading, and a table with a row for each value and series. width says how many
 // columns of the screen a text takes.
 func (s Sweep) Table(width func(string) int) string {
+	if s.columns() == nil {
+		return contract.Say("%s: the suite reports no figures to draw a curve of",
+			s.Series[0].Name).In(s.Words) + "\n"
+	}
 	rows := s.rows()
 	widths := make([]int, len(rows[0]))
 	for _, row := range rows {

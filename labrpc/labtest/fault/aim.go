@@ -30,6 +30,9 @@ type Aim struct {
 	Every time.Duration
 	// Until, if not zero, is the time at which the last strike ends, at the latest.
 	Until time.Duration
+	// Between makes a partition separate the roles and names of Whom from each other, and not
+	// from the other servers.
+	Between bool
 	// Name is what reports call the aim, such as "crash=leader@commit".
 	Name string
 }
@@ -115,7 +118,8 @@ func parseAim(what, value string) (Aim, error) {
 		return aim, err
 	}
 	aim.Whom, aim.Fault.Method = cutMethod(whom)
-	if slices.Contains(aim.Whoms(), "") {
+	aim.Between = what == cutEffect
+	if slices.Contains(aim.Whoms(), "") || aim.Between && len(aim.Whoms()) < 2 {
 		return aim, fmt.Errorf("+ joins names or roles, as in %s=leader+follower", what)
 	}
 	if method := aim.Fault.Method; method != "" && !aim.Fault.AffectsMessages() {

@@ -2,6 +2,7 @@ package fault
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -22,6 +23,9 @@ type effect struct {
 	setAmount func(f *Fault, text string) error // nil if it takes none
 }
 
+// cutEffect names the effect that sets [Aim.Between].
+const cutEffect = "cut"
+
 // effects lists the effects in the order of the help.
 var effects = []effect{
 	{name: "crash", doc: "crash it, with the loss of unsynced writes, and restart it at the end",
@@ -32,6 +36,8 @@ var effects = []effect{
 	{name: "partition", doc: "cut it off from the other servers; clients still reach it",
 		fault: Fault{Kind: KindPartition}},
 	{name: "clients", doc: "cut it off from the clients only", fault: Fault{Kind: KindClients}},
+	{name: cutEffect, doc: "cut only the links between the victims, as in cut=leader+follower",
+		fault: Fault{Kind: KindPartition}},
 	{name: "cut-from", doc: "lose its messages to other servers, but not theirs",
 		fault: Fault{Kind: KindCut, To: []string{"*"}}},
 	{name: "cut-to", doc: "lose the other servers' messages to it, but not its own",
@@ -47,8 +53,8 @@ var effects = []effect{
 		fault: Fault{Kind: KindLink}, amount: "2s", setAmount: setLateness},
 	{name: "duplicate", doc: "deliver this share of its messages twice",
 		fault: Fault{Kind: KindLink}, amount: "30%", setAmount: setDuplicateRate},
-	{name: "skew", doc: "let its clock run this many times as fast", fault: Fault{Kind: KindSkew},
-		amount: "2", setAmount: setPace},
+	{name: "skew", doc: "let its clock run this many times as fast, from 0.1 to 10",
+		fault: Fault{Kind: KindSkew}, amount: "2", setAmount: setPace},
 	{name: "slow-disk", doc: "let its disk take this long to sync",
 		fault: Fault{Kind: KindSlowDisk}, amount: "50ms", setAmount: setDiskLatency},
 	{name: "hang-disk", doc: "let its disk sync nothing", fault: Fault{Kind: KindHangDisk}},
@@ -126,12 +132,18 @@ func setDiskLatency(f *Fault, text string) error {
 	return err
 }
 
+// errNoSkew refuses the factor 1, except in a sweep, where it leaves the fault out.
+var errNoSkew = errors.New("a factor of 1 is no skew")
+
 func setPace(f *Fault, text string) error {
 	const slowest, fastest = 0.1, 10
 	pace, err := strconv.ParseFloat(text, 64)
 	inRange := pace >= slowest && pace <= fastest
 	if err != nil || !inRange {
 		return fmt.Errorf("skew takes a factor from %v to %v, not %q", slowest, fastest, text)
+	}
+	if pace == 1 {
+		return errNoSkew
 	}
 	f.Pace = pace
 	return nil

@@ -57,7 +57,7 @@ func TestAimNotation(t *testing.T) {
 func TestEachEffectMakesAValidFault(t *testing.T) {
 	for _, e := range effects {
 		var added Added
-		require.NoError(t, added.Set(e.name+"=any/1s"))
+		require.NoError(t, added.Set(e.name+"=any+any/1s"))
 		for _, others := range [][]string{nil, {"b"}} {
 			strike, ok := added.Aims()[0].Against([]string{"a", "c"}, others)
 			require.True(t, ok)
@@ -106,6 +106,8 @@ func TestMistakesInAims(t *testing.T) {
 		"file=a.jsonl,b.jsonl":        "two files of faults",
 		"drop=0%,drop=10%":            "drop is given twice",
 		"crash=leader.RequestVote":    "can't be aimed at an RPC",
+		"cut=leader":                  "as in cut=leader+follower",
+		"skew:1=any":                  "no skew",
 		"crash=leader+":               "+ joins names or roles",
 		"file=":                       "file takes the name of a file",
 		"slow-disk:fast=leader@1s..":  "slow-disk takes a time",

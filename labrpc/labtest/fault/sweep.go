@@ -94,7 +94,8 @@ func (a Added) Points() (points []Point, err error) {
 		point := a
 		name, rest, _ := strings.Cut(before+value+after, "=")
 		mayBeLeftOut := isZero(value) && name != "for" // which would make the faults last longer
-		if err := point.set(name, rest); err != nil && !mayBeLeftOut {
+		err := point.set(name, rest)
+		if err != nil && !mayBeLeftOut && !errors.Is(err, errNoSkew) {
 			return nil, err
 		}
 		point.Control = point.Control || point.IsZero()

@@ -186,13 +186,14 @@ func (w *World) strikeAtEvent(actor *Actor, a *aim, concerned []string) {
 		return
 	}
 	if w.faults.override == nil && a.Name != "" {
-		w.Annotate("", "%s strikes %s", a.Name, strings.Join(victims, " "))
+		w.Annotate("", "%s strikes %s", a.Name, strings.Join(slices.Concat(victims...), " "))
 	}
 	w.strike(a, victims)
 }
 
-// strike injects one fault of a.
-func (w *World) strike(a *aim, victims []string) {
+// strike injects one fault of a. sides has the victims of each of its roles and names.
+func (w *World) strike(a *aim, sides [][]string) {
+	victims := slices.Concat(sides...)
 	var others []string
 	for _, name := range w.serverNames() {
 		if a.mayHit(name) && !slices.Contains(victims, name) {
@@ -204,6 +205,9 @@ func (w *World) strike(a *aim, victims []string) {
 	a.due = w.Now() + a.Every
 	w.mu.Unlock()
 	f, ok := a.Against(victims, others)
+	if a.Between {
+		f.Groups = sides
+	}
 	if !ok {
 		w.noteObstacle(a.setting, checks.MissedOthers)
 		return

@@ -82,7 +82,7 @@ func (w *World) collectFigures() contract.Figures {
 	if !w.HasAddedFaults() {
 		return all
 	}
-	all.Own = w.countOwnFigures()
+	all.Runs, all.Own = 1, w.countOwnFigures()
 
 	waits := w.allWaits()
 	if len(waits) == 0 {

@@ -50,6 +50,7 @@ func TestFiguresCoverHistoriesAndWhatTheSuiteAdds(t *testing.T) {
 		second()
 	}
 	require.Equal(t, contract.Figures{
+		Runs:       1,
 		Answers:    OperationsAnswered,
 		Latencies:  map[time.Duration]int64{time.Second: 1, 2 * time.Second: 1},
 		Unanswered: 1,

@@ -110,26 +110,26 @@ func (w *World) groupFrom(first string) []string {
 	return slices.Concat(group[i:], group[:i])
 }
 
-// findVictims returns the victims of one strike of a, or nil unless each of its roles and names
-// has some. The first of these must be among concerned, if that is not empty.
-func (w *World) findVictims(actor *Actor, a *aim, concerned []string) (victims []string) {
+// findVictims returns the victims of one strike of a, for each of its roles and names, or nil
+// unless each has some. The first must be among concerned, if that is not empty.
+func (w *World) findVictims(actor *Actor, a *aim, concerned []string) (sides [][]string) {
 	for i, whom := range a.Whoms() {
 		var found []string
+		taken := slices.Concat(sides...)
 		if i == 0 && len(concerned) > 0 {
 			found = w.concernedVictims(actor, a, whom, concerned)
 		} else {
-			found = w.drawVictims(actor, a, whom, victims)
+			found = w.drawVictims(actor, a, whom, taken)
 		}
-		if found == nil {
+		found = slices.DeleteFunc(found, func(name string) bool {
+			return slices.Contains(taken, name)
+		})
+		if len(found) == 0 {
 			return nil
 		}
-		for _, name := range found {
-			if !slices.Contains(victims, name) {
-				victims = append(victims, name)
-			}
-		}
+		sides = append(sides, found)
 	}
-	return victims
+	return sides
 }
 
 // drawVictims returns a random candidate for whom that is not taken yet, or nil if there is none.

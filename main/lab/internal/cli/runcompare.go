@@ -61,8 +61,8 @@ func (r *runCommand) compareWithSolutions(ctx context.Context) error {
 	}
 
 	r.setHangTimeouts()
-	if r.subject.InjectedFaults.Swept != "" {
-		return r.compareSweeps(ctx, lab, userSuite)
+	if !r.subject.InjectedFaults.IsZero() {
+		return r.compareUnderFaults(ctx, lab, userSuite)
 	}
 	userSuite.Renumber() // Number the tests as in the user's course year.
 	if err := r.requireCourseTestsPass(ctx, userSuite); err != nil {

@@ -33,13 +33,15 @@ func TestEachLabEndsWithItsFigures(t *testing.T) {
 		{"shardctrler/TestBasic", "", "shardctrler: " + elected},
 		{"shardkv/TestJoinLeave", "", "shardkv: " + elected + `\d*, moved shards [1-9]`},
 		{"shardkv1/TestJoinLeaveBasic5A", "", "shardkv1: " + elected + `\d*, moved shards [1-9]`},
+		{"lock/TestManyClientsReliable", "", "lock: locks acquired [1-9]"},
+		{"rsm/TestBasic4A", "", "rsm: " + elected},
 		{"mr/TestWordCount", "", "mr: " + job + " [1-9]"},
 		{"mr/TestCrashWorker", mapReduce(t, ""), "mr: " + job + " [1-9]"},
 		{"pow/TestPartition", "", "pow: blocks received" + generalFigures +
 			`undone blocks [1-9]\d*;\n  deepest reorg [1-9]`},
 	} {
 		out, _ := onCode(t, command.Success, c.code, "run", c.scenario, "-seed=1",
-			"-inject=crash=1s")
+			"-inject=crash=1s,drop=1%")
 		require.Regexp(t, "\n"+c.figures, out)
 	}
 }
@@ -74,7 +76,7 @@ func TestGoTestHasTheFiguresOfLabRun(t *testing.T) {
 	tier.Long(t, buildsCode)
 	out, _ := onCode(t, command.Success, "", "run", "mr/TestZombie*", "-seeds=2",
 		"-inject=crash=1s")
-	figures := regexp.MustCompile(`\nmr: jobs done 6.*\n.*\n`).FindString(out)
+	figures := regexp.MustCompile(`\nmr, 6 runs together: jobs done 6.*\n.*\n`).FindString(out)
 	require.NotEmpty(t, figures, out)
 
 	test := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "./mr", "-v",

@@ -25,9 +25,8 @@ func (o *runOptions) validateSweep() error {
 	if faults.Swept == "" && o.csvFile != "" {
 		return errors.New("run: -csv needs a sweep, such as -inject drop=0%..50%")
 	}
-	if faults.Swept == "" && o.compare && (!faults.IsZero() || o.pageDir != "") {
-		return errors.New("run: with -compare, -inject and -page need a sweep, such as " +
-			"-inject drop=0%..50% or drop=0%,30%")
+	if faults.Swept == "" && o.compare && o.pageDir != "" {
+		return errors.New("run: with -compare, -page needs a sweep, such as -inject drop=0%..50%")
 	}
 	output, _ := os.Stat(o.csvFile)
 	for _, input := range []string{faults.File, o.resultFile} {
@@ -71,9 +70,9 @@ func (r *runCommand) printSweep(series []curve.Series) error {
 	return err
 }
 
-// compareSweeps runs the sweep on the selected scenarios of the user's code and of our full
-// solution, and shows the figures side by side.
-func (r *runCommand) compareSweeps(ctx context.Context, lab compare.Lab,
+// compareUnderFaults runs the selected scenarios of the user's code and of our full solution with
+// the added faults, and shows the figures side by side.
+func (r *runCommand) compareUnderFaults(ctx context.Context, lab compare.Lab,
 	userSuite *workspace.BuiltSuite) error {
 	ws, err := workspace.InSourceTree(ctx, r.out)
 	if err != nil {
@@ -101,6 +100,7 @@ func (r *runCommand) compareSweeps(ctx context.Context, lab compare.Lab,
 		return err
 	}
 	series := []curve.Series{{Name: r.out.Say("yours")}, {Name: r.out.Say("ours")}}
+	figures := make([]contract.Figures, len(series))
 	counters := []map[string]int64{{}, {}}
 	for i, tally := range tallies {
 		if failure := tally.FirstFailure; failure != nil {
@@ -111,19 +111,30 @@ func (r *runCommand) compareSweeps(ctx context.Context, lab compare.Lab,
 			return errFailed
 		}
 		side := i / len(yours)
-		series[side].Samples = append(series[side].Samples, tally.Figures.Sweep...)
+		figures[side].Add(tally.Figures)
 		for name, n := range tally.Counters {
 			counters[side][name] += n
 		}
 	}
-	for side, sums := range counters { // A curve is flat, too, if its fault never strikes.
-		for _, miss := range contract.DescribeMisses(sums) {
-			printParagraph(r.out, contract.Say("%s: %s", series[side].Name, miss))
-		}
-	}
-	if series[0].Samples == nil {
+	if figures[0].Runs == 0 && figures[0].Sweep == nil {
 		return r.localizedError(contract.Say(
 			"nothing to compare: no selected scenario runs on both solutions with added faults"))
 	}
-	return r.printSweep(series)
+	isSweep, describe := r.subject.InjectedFaults.Swept != "", contract.DescribeFaults
+	if isSweep {
+		describe = contract.DescribeMisses // A curve is flat, too, if its fault never strikes.
+	}
+	for side, sums := range counters {
+		for _, line := range describe(sums) {
+			printParagraph(r.out, contract.Say("%s: %s", series[side].Name, line))
+		}
+		series[side].Samples = figures[side].Sweep
+	}
+	if isSweep {
+		return r.printSweep(series)
+	}
+	for side := range series {
+		fmt.Fprintln(r.out, figures[side].Line(series[side].Name).In(r.out.Words))
+	}
+	return nil
 }

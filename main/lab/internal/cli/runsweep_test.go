@@ -16,7 +16,7 @@ func TestRunRefusesTheFlagsOfASweepWithoutOne(t *testing.T) {
 	require.NoError(t, os.WriteFile(faults, []byte("crash=1s"), 0o600))
 	for want, args := range map[string][]string{
 		"-csv needs a sweep":   {"-inject=drop=1%", "-csv=x.csv"},
-		"need a sweep":         {"-inject=drop=1%", "-compare"},
+		"-page needs a sweep":  {"-inject=drop=1%", "-compare", "-page=x"},
 		"-csv would overwrite": {"-inject=drop=0%,1%," + faults, "-csv", faults},
 	} {
 		_, errOut := lab(t, command.CannotRun, append([]string{"run", "raft"}, args...)...)
@@ -38,6 +38,10 @@ func TestSweepOfALearnersCodeStandsBesideOurs(t *testing.T) {
 	table, err := os.ReadFile(filepath.Join(dir, "a.csv"))
 	require.NoError(t, err)
 	require.Contains(t, string(table), "\nours,drop=X,20,2,")
+
+	out, _ = onCode(t, command.Success, repo, append(args[:3:3], "-compare",
+		"-inject=cut=leader+follower")...)
+	require.Regexp(t, `(?s)yours: struck 2 times.*\nyours, 2 runs .*\nours, 2 runs `, out)
 }
 
 // The small solution stands in for a learner's.

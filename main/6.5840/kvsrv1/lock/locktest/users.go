@@ -107,7 +107,9 @@ func (u *user) acquire() {
 	before := u.sent[u.name]
 	u.mu.Unlock()
 	returned := u.call("acquire")
+	answered := u.TimeOperation("locks acquired", u.Now())
 	u.handle.Acquire()
+	answered()
 	returned()
 	u.mu.Lock()
 	asked := u.sent[u.name] > before
