@@ -1,9 +1,8 @@
 package main
 
 import (
-	"flag"
 	"maps"
-	"path/filepath"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,23 +11,21 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-var measureCoverage = flag.Bool("coverage", false, "measure what the scenarios execute")
-
 // A coverageGoal says how much of a reference its scenarios must execute.
 type coverageGoal struct {
-	lab      string
-	suites   []string // the folders with the scenarios' tests
-	packages string   // for -coverpkg
-	percent  float64  // of the statements
+	packages string  // for -coverpkg
+	percent  float64 // of the statements
+	// otherSuite is a folder with further scenarios' tests, or "".
+	otherSuite string
 }
 
-var coverageGoals = []coverageGoal{
-	{"raft", []string{"raft"}, "./raft,./raft/consensus/...,./raft/internal/...", 90},
-	{"kvraft", []string{"kvraft", "raft/rsm"}, "./kvraft/...,./raft/rsm/...", 89},
-	{"shardctrler", []string{"shardctrler"}, "./shardctrler", 90},
-	{"shardkv", []string{"shardkv"}, "./shardkv", 90},
-	{"mr", []string{"mr"}, "./mr/...", 90},
-	{"pow", []string{"pow"}, "./pow/...", 90},
+var coverageGoals = map[string]coverageGoal{
+	"raft":        {"./raft,./raft/consensus/...,./raft/internal/...", 90, ""},
+	"kvraft":      {"./kvraft/...,./raft/rsm/...", 89, "raft/rsm"},
+	"shardctrler": {"./shardctrler", 90, ""},
+	"shardkv":     {"./shardkv", 90, ""},
+	"mr":          {"./mr/...", 90, ""},
+	"pow":         {"./pow/...", 90, ""},
 }
 
 // notCounted matches the files that are no part of a reference, or that no simulation can reach.
@@ -42,47 +39,51 @@ var notCounted = regexp.MustCompile(strings.Join([]string{
 	`^mr/internal/(transport/|memlimit/|journal/fingerprint)`,
 }, "|"))
 
-func TestScenariosExecuteTheirReference(t *testing.T) {
-	if !*measureCoverage {
-		t.Skip("it runs both tiers of each reference with coverage; give -coverage")
-	}
-	for _, goal := range coverageGoals {
-		t.Run(goal.lab, func(t *testing.T) {
-			files := goal.measure(t)
-			var all, executed int
-			for _, file := range slices.Sorted(maps.Keys(files)) {
-				inFile, executedInFile := countStatements(files[file])
-				if executedInFile < inFile {
-					t.Logf("%s: %d of %d", file, executedInFile, inFile)
-				}
-				all += inFile
-				executed += executedInFile
-			}
-			percent := 100 * float64(executed) / float64(all)
-			t.Logf("%s: %.1f %% of %d statements", goal.lab, percent, all)
-			assert.GreaterOrEqual(t, percent, goal.percent)
-		})
-	}
-}
-
-// measure runs both tiers of the scenarios, and returns the blocks of the files that count.
-func (g coverageGoal) measure(t *testing.T) map[string][]block {
+// require requires that the scenarios of both tiers reach the goal. done are the runs so far. More
+// seeds can only add to them, so the tests in rest get all of theirs only while something lacks.
+func (g coverageGoal) require(t *testing.T, s suite, rest []string, done ...reach) {
 	files := map[string][]block{}
-	for _, folder := range g.suites {
-		s := buildSuite(t, folder, g.packages)
-		profile := filepath.Join(t.TempDir(), "cover")
-		s.start(t, "full", s.tests, "-test.coverprofile="+profile)
-		for file, blocks := range readProfile(t, profile) {
+	add := func(profile map[string][]block) {
+		for file, blocks := range profile {
 			for i, earlier := range files[file] {
 				blocks[i].executed = blocks[i].executed || earlier.executed
 			}
-			files[file] = blocks
+			if g.counts(file) {
+				files[file] = blocks
+			}
 		}
 	}
-	maps.DeleteFunc(files, func(file string, _ []block) bool {
-		return notCounted.MatchString(file)
-	})
-	return files
+	percent := func() float64 {
+		all, executed := countStatements(slices.Concat(slices.Collect(maps.Values(files))...))
+		return 100 * float64(executed) / float64(all)
+	}
+	for _, r := range done {
+		add(r.profile)
+	}
+	if g.otherSuite != "" {
+		other := buildSuite(t, g.otherSuite, g.packages)
+		add(other.run(t, "full", other.tests).profile)
+	}
+	for ; len(rest) > 0 && percent() < g.percent; rest = rest[1:] {
+		add(s.run(t, "long", rest[:1]).profile)
+	}
+	t.Logf("the scenarios execute %.1f %% without the long tier of %d", percent(), len(rest))
+	if !assert.GreaterOrEqual(t, percent(), g.percent) {
+		for _, file := range slices.Sorted(maps.Keys(files)) {
+			all, executed := countStatements(files[file])
+			t.Logf("%s: %d of %d", file, executed, all)
+		}
+	}
+}
+
+// counts reports whether a file belongs to the goal's reference.
+func (g coverageGoal) counts(file string) bool {
+	matches := func(pattern string) bool {
+		dir, below := strings.CutSuffix(strings.TrimPrefix(pattern, "./"), "/...")
+		return path.Dir(file) == dir || below && strings.HasPrefix(file, dir+"/")
+	}
+	return slices.ContainsFunc(strings.Split(g.packages, ","), matches) &&
+		!notCounted.MatchString(file)
 }
 
 func countStatements(blocks []block) (all, executed int) {

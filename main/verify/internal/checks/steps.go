@@ -12,11 +12,16 @@ import (
 )
 
 // gate has the steps that every change must pass. Their times are with empty caches, in this
-// order. The quick tier of ./raft runs once, with the race detector. A step with inputs must pass
-// if the change touches them; otherwise CI takes it for one of the long steps.
+// order. The quick tier of the six labs runs once, with the race detector. A step with inputs must
+// pass if the change touches them; otherwise CI takes it for one of the long steps.
 var gate = []step{
-	command("test", 380, "make test EXCEPT=./raft"),
-	command("raft", 120, "go test ./raft -race").within("race-raft"),
+	command("test", 330, "make test EXCEPT='./raft ./kvraft ./shardctrler ./shardkv ./mr ./pow'"),
+	command("raft", 100, "go test ./raft -race").within("race-raft"),
+	command("kvraft", 50, "make race PKG=./kvraft").within("race-kvraft"),
+	command("shardctrler", 20, "make race PKG=./shardctrler").within("race-shardctrler"),
+	command("shardkv", 60, "make race PKG=./shardkv").within("race-shardkv-2"),
+	command("mr", 40, "make race PKG=./mr").within("race-mr"),
+	command("pow", 40, "make race PKG=./pow").within("race-pow"),
 	command("today", 40, "make today"),
 	command("smoke", 50, "make smoke"),
 	command("buttons", 35, "make browser TESTFLAGS=-run=TestGate").within("browser-5"),
@@ -111,8 +116,8 @@ var long = inParts([]step{
 
 	command("break-it", 300, "make test PKG=./main/lab/internal/learn/tour "+
 		"TESTFLAGS='-run=BreakIt -break'", "TOUR.md", "suite_test.go", "seeds.txt"),
-	command("tiers", 150,
-		"go test -count=1 -timeout 60m ./main/verify/internal/checks -run=Tier -tiers",
+	command("tiers", 200,
+		"go test -count=1 -timeout 60m ./main/verify/internal/checks -v -run=Tiers -tiers",
 		"suite_test.go", "raft/testdata", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),
 	command("injected", 200, soak+" -fixed=0 -fresh=0 -settings=8",
 		"main/lab/soak", "labrpc/labtest/sim", "labrpc/labtest/fault"),
@@ -150,8 +155,6 @@ var optional = []step{
 	command("soak-plain", 3500, soak+" -fixed=0 -fresh=0 -plain=100"),
 	command("race-reach", 300,
 		"go test -count=1 -timeout 60m ./main/verify/internal/witness -run=Reaches -reach"),
-	command("coverage", 900,
-		"go test -count=1 -timeout 60m ./main/verify/internal/checks -v -run=Execute -coverage"),
 	command("handouts", 600, "make check-install TESTFLAGS=-handouts"),
 	command("slurm", 300, "make slurm").needing(slurm.Find),
 	vet("linux/386"),

@@ -51,14 +51,15 @@ var drawsFaults = regexp.MustCompile(`Swarm|Mix|Mishaps|Reconfigurations`)
 
 // The test runs a reference's quick tier. Then it runs all seeds of the scenarios that the quick
 // tier has left out, and of those that draw their faults. These must show no kind of fault and no
-// check that the quick tier lacks.
-func TestQuickTierKeepsTheCourseEveryFaultAndEveryCheck(t *testing.T) {
+// check that the quick tier lacks. The same runs count toward the reference's coverage.
+func TestTiersReachTheCourseEveryFaultEveryCheckAndTheReference(t *testing.T) {
 	if !*compareTiers {
 		t.Skip("it builds each reference with coverage and runs it; give -tiers")
 	}
 	for _, lab := range slices.Sorted(maps.Keys(checkers)) {
 		t.Run(lab, func(t *testing.T) {
-			s := buildSuite(t, lab, checkers[lab])
+			t.Parallel() // With flags, a suite runs in one process.
+			s := buildSuite(t, lab, checkers[lab]+","+coverageGoals[lab].packages)
 			quick := s.run(t, "quick", s.tests)
 			var leftOut, drawing []string
 			for _, sc := range s.scenarios(t) {
@@ -87,6 +88,10 @@ func TestQuickTierKeepsTheCourseEveryFaultAndEveryCheck(t *testing.T) {
 				assert.NotEmpty(t, quick.checks[check], "only the long tier checks %s, at %s",
 					check, where)
 			}
+			rest := slices.DeleteFunc(slices.Clone(s.tests), func(test string) bool {
+				return slices.Contains(leftOut, test) || slices.Contains(drawing, test)
+			})
+			coverageGoals[lab].require(t, s, rest, quick, long)
 		})
 	}
 }
@@ -136,15 +141,15 @@ type reach struct {
 	scenarios map[string]bool
 	faults    map[string]string // for each kind that has affected something, a seed in which it did
 	checks    map[string]string // for each check that was made, a line that made it
+	profile   map[string][]block
 }
 
 func (s suite) run(t *testing.T, tierName string, tests []string) reach {
 	results, profile := filepath.Join(t.TempDir(), "results"), filepath.Join(t.TempDir(), "cover")
 	s.start(t, tierName, tests, "-lab.results="+results, "-test.coverprofile="+profile)
 	r := reach{scenarios: map[string]bool{}, faults: map[string]string{},
-		checks: map[string]string{}}
-	lines, err := os.ReadFile(results)
-	require.NoError(t, err)
+		checks: map[string]string{}, profile: readProfile(t, profile)}
+	lines, _ := os.ReadFile(results) // There is none if the tier has no seed of these tests.
 	for line := range bytes.Lines(lines) {
 		var res contract.Result
 		require.NoError(t, json.Unmarshal(line, &res))
@@ -158,7 +163,7 @@ func (s suite) run(t *testing.T, tierName string, tests []string) reach {
 		}
 	}
 	declared := declaredChecks(t)
-	for file, blocks := range readProfile(t, profile) {
+	for file, blocks := range r.profile {
 		for _, c := range sitesIn(t, file, declared) {
 			evaluates := func(b block) bool { return b.executed && b.has(c.condition) }
 			if slices.ContainsFunc(blocks, evaluates) {
