@@ -41,6 +41,8 @@ type Breach struct {
 	// Until, if not zero, excludes later writes when that last write is looked up for Item.
 	Until time.Duration
 
+	// Leads, if not nil, say where the quotes begin, in place of the fields above.
+	Leads []Lead
 	// Quotes, if not nil, are the lines to quote, which the suite has selected itself.
 	Quotes []contract.Quote
 }

@@ -83,13 +83,17 @@ var unquotedChecks = []string{NoDeadlock, TimeGoesOn, NothingLeft}
 func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 	v.Failure.Code = b.Quotes
 	panicked := v.Check == NoPanic
-	suiteHasAllQuotes := b.Quotes != nil && !panicked && !w.quoter.onlyWaits
+	suiteHasAllQuotes := b.Quotes != nil && !panicked
 	isQuotable := v.Failure.Kind != contract.Setup && !slices.Contains(unquotedChecks, v.Check)
-	if w.sched.director == nil || suiteHasAllQuotes || !isQuotable {
+	if w.sched.director == nil && b.Leads == nil || suiteHasAllQuotes || !isQuotable {
 		return
 	}
 
-	steps, task := w.sched.director.Steps(m)
+	var steps []stalls.Step
+	var task int32
+	if w.sched.director != nil {
+		steps, task = w.sched.director.Steps(m)
+	}
 	failure := quote.Failure{
 		Kind:        v.Failure.Kind,
 		Description: v.Failure.What,
@@ -98,6 +102,7 @@ func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 		IsPanic:     panicked,
 		Act:         quote.Act(w.quoter.actOf(check)),
 		KnownQuotes: b.Quotes,
+		Leads:       leadsToQuote(b.Leads),
 		Server:      b.Server,
 		Method:      b.Method,
 		SentRequest: b.Sent,
@@ -128,8 +133,8 @@ func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 	}
 }
 
-// QuoteOnlyWaits restricts reports to quoting blocked goroutines, and the lines that a [Breach]
-// supplies. Use it if the code under test is not a replicated service, because the most recent
+// QuoteOnlyWaits restricts reports to quoting blocked goroutines, and what the leads of a [Breach]
+// point to. Use it if the code under test is not a replicated service, because the most recent
 // branches of such code say little about a failure. Call it before any machine starts.
 func (w *World) QuoteOnlyWaits() { w.quoter.onlyWaits = true }
 

@@ -24,6 +24,29 @@ func If[B ~bool](note *Note, value B) B {
 	return value
 }
 
+// Value records an operand of a condition or of a return, and returns it: x < y becomes
+// Value(note, 0, x) < Value(note, 1, y).
+func Value[T any](note *Note, slot int, operand T) T {
+	if o := stalls.CurrentIfTraced(); o != nil {
+		o.RecordOperand(note, slot, operand)
+	}
+	return operand
+}
+
+// Old records what the write of a note is about to replace. look is as for [Wrote].
+func Old(note *Note, look func() []any) {
+	if o := stalls.CurrentIfTraced(); o != nil {
+		o.RecordOld(note, look)
+	}
+}
+
+// Wrote is [Pass] for a write. look reads the indices of the write's target, and then the target.
+func Wrote(note *Note, look func() []any) {
+	if o := stalls.CurrentIfTraced(); o != nil {
+		o.RecordWrite(note, look)
+	}
+}
+
 // Index records which element of a map or a slice is accessed, and returns the key: m[key] becomes
 // m[Index(note, key)].
 func Index[K any](note *Note, key K) K {

@@ -10,7 +10,8 @@ import (
 // The rules in this file explain why a process has exited. See [clue] for what rules return.
 
 // newExitClue returns the clue for a process that has just exited. For an error, the report quotes
-// the line that exited. For a normal exit, it quotes the decisions that led there.
+// the line that exited, and how a worker was given its task. For a normal exit, it quotes the
+// decisions that led there.
 //
 // Example: "worker/1 exits: main has returned".
 func (j *job) newExitClue(p *system.Process) clue {
@@ -20,6 +21,11 @@ func (j *job) newExitClue(p *system.Process) clue {
 		exit.Step = step
 	}
 	if status != 0 {
+		exit.isInTimeline = true // as the end of the process
+		exit.quote = func(q *quoter) {
+			q.quoteStep(exit)
+			q.quoteRequest(q.rpcs.taskRequest(p, exit.At, ""))
+		}
 		return exit
 	}
 
@@ -44,7 +50,7 @@ func (l jobLog) findExitOnMissingInput() []clue {
 			precedesExit := incident.By == exit.By && exit.At-incident.At < maxExitDelay
 			if incident.Fact == contract.FactFileReadBeforeExists && precedesExit {
 				open := newIncidentClue(incident)
-				open.quote = func(q *quoter) { q.quoteWhyReduceBegan(open) }
+				open.quote = func(q *quoter) { q.quoteWithTask(open) }
 				return []clue{open, exit}
 			}
 		}

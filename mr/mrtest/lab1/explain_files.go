@@ -78,7 +78,7 @@ func newIncidentClue(incident system.Incident) clue {
 		return c
 	}
 	open := clue{
-		Action: system.Action{By: incident.By, Step: incident.OpenStep},
+		Action: system.Action{By: incident.By, Step: incident.OpenStep, At: incident.At},
 		text:   contract.Say("has opened %s", incident.OpenStep.File),
 	}
 	c.quote = func(q *quoter) {

@@ -60,7 +60,7 @@ func (j *job) explainValueCount(out output, reduce invocation) []clue {
 	if file := j.logSnapshot().fileMappedAfter(reduce.At); file != "" {
 		cause.fact = contract.FactReduceBeforeMapsEnd
 		cause.text = contract.Say("%s, before Map has returned for %s", cause.text, file)
-		cause.quote = func(q *quoter) { q.quoteWhyReduceBegan(reduce.clue()) }
+		cause.quote = func(q *quoter) { q.quoteWithTask(reduce.clue()) }
 		return []clue{cause}
 	}
 	if reduce.numValues > j.valueCounts[key] {
@@ -129,7 +129,7 @@ func (j *job) findCallBeforeWork(work invocation) []clue {
 	if request == nil || call.Step.Method == request.Step.Method {
 		return nil
 	}
-	if !slices.ContainsFunc(j.traceCoordinator(rpcs).handlerAndBackgroundLines(*call), isWrite) {
+	if hasEffect, _ := j.EffectOf(j.handlingOf(*call)); !hasEffect {
 		return nil
 	}
 	return []clue{{

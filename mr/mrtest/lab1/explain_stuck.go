@@ -68,7 +68,11 @@ func (l jobLog) findAbandonedTask(rpcs rpcLog) []clue {
 	}
 
 	cause.fact = contract.FactStandstillAfterFailure
-	cause.quote = func(q *quoter) { q.quoteWhyNotReassigned(rpcs.taskRequestForClue(cause)) }
+	cause.quote = func(q *quoter) {
+		if request := rpcs.taskRequestForClue(cause); request != nil {
+			q.quoteHandler(*request, nil)
+		}
+	}
 	return append([]clue{cause}, context...)
 }
 

@@ -103,9 +103,8 @@ func (j *job) findLateReport() []clue {
 		return nil
 	}
 	rpcs := j.rpcSnapshot()
-	coordinator := j.traceCoordinator(rpcs)
 	for _, report := range slices.Backward(log.lateReports) {
-		if !coordinator.hasIgnored(*rpcs.byNumber(report.callNumber)) {
+		if !j.hasIgnored(*rpcs.byNumber(report.callNumber)) {
 			return []clue{report.clue}
 		}
 	}

@@ -3,12 +3,9 @@ package lab1
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 
-	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/sim"
 	"6.824/mr/mrtest/internal/system"
 )
 
@@ -43,23 +40,4 @@ func TestLostValuesNeedMatchingCountsForAllKeys(t *testing.T) {
 
 	files[0].wasOverwritten = true
 	assert.False(t, wereFullyReduced(files, map[string]int{"A": 2, "king": 1}), "overwritten")
-}
-
-func TestReportWithAnEffectIsNotIgnored(t *testing.T) {
-	call := system.Call{Number: 1, Began: time.Second, Answered: 2 * time.Second}
-	handlerWith := func(code string) coordinatorTrace {
-		return coordinatorTrace{lines: []executedLine{
-			{ExecutedLine: sim.ExecutedLine{Decides: true}, call: &call},
-			{ExecutedLine: sim.ExecutedLine{SourceLine: contract.SourceLine{Code: code}},
-				call: &call},
-		}}
-	}
-	assert.True(t, handlerWith("return nil").hasIgnored(call))
-	for _, code := range []string{"c.finished <- id", "close(task.done)", "c.pending.Done()"} {
-		assert.False(t, handlerWith(code).hasIgnored(call), code)
-	}
-
-	renamesFile := handlerWith("return nil")
-	renamesFile.fileIO = []time.Duration{call.Began}
-	assert.False(t, renamesFile.hasIgnored(call))
 }

@@ -103,16 +103,11 @@ func (j *job) lookupExit(p *system.Process) clue {
 // newPositionClue returns a clue such as "worker/1 was last seen during Map at worker.go:56".
 func (j *job) newPositionClue(p *system.Process) clue {
 	position, step := p.Position()
-	c := clue{
+	return clue{
 		Action:       system.Action{By: p, Step: step, At: j.Now()},
 		text:         contract.Say("was last seen %s", position),
 		textHasPlace: true,
 	}
-	c.quote = func(q *quoter) {
-		q.quoteLastCondition(p, c.At)
-		q.quoteStep(c)
-	}
-	return c
 }
 
 // newPendingRPCClue returns a clue such as "worker/1 calls Ask({}), which has not returned".
@@ -133,6 +128,6 @@ func newLastReplyClue(call system.Call) clue {
 		text: contract.Say("last heard: %s returned %s", call.Name(),
 			describeReply(call.Reply)),
 		textHasRPC: true,
-		quote:      func(q *quoter) { q.quoteWhyNoTask(call) },
+		quote:      func(q *quoter) { q.quoteRequest(&call) },
 	}
 }

@@ -81,9 +81,8 @@ type job struct {
 	lastProgressAt atomicTime // when Map or Reduce last returned for a new file or key
 	doneCalledAt   atomicTime // when the current call of Done began, or notInDone
 
-	firstExit     atomic.Pointer[exitSnapshot] // nil until a process has exited
-	mainGoroutine atomic.Int64                 // the goroutine that calls Done, in a traced run
-	hasFailed     atomic.Bool                  // a check has failed
+	firstExit atomic.Pointer[exitSnapshot] // nil until a process has exited
+	hasFailed atomic.Bool                  // a check has failed
 	// courseSawCorrectOutput is true if the output was correct at the moment at which the course's
 	// test would have read it.
 	courseSawCorrectOutput atomic.Bool

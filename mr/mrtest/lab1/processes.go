@@ -50,7 +50,6 @@ func (j *job) onStep(p *system.Process, step system.Step) {
 // coordinatorMain does what the course's mrcoordinator.go does. It creates the coordinator, and
 // calls Done once a second until the job is over.
 func (j *job) coordinatorMain(p *system.Process) {
-	j.mainGoroutine.Store(int64(j.Goroutine()))
 	start := j.Now()
 	coordinator := j.code.coordinator(slices.Clone(j.inputPaths), numReduceTasks)
 	j.checkReturnedPromptly("MakeCoordinator", start)

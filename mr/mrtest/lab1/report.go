@@ -58,10 +58,10 @@ func (j *job) reportFailure(check sim.Check, scope failureScope, text contract.M
 		for _, c := range clues {
 			j.publishClue(c)
 		}
-		breach.Quotes = j.quoteClues(rpcs, clues)
+		breach.Leads = j.leadsOf(rpcs, clues)
 	}
-	if len(breach.Quotes) > 0 {
-		breach.Server = breach.Quotes[0].Node
+	if len(breach.Leads) > 0 {
+		breach.Server = breach.Leads[0].Span.Node
 	}
 	j.FailWith(check, breach)
 }

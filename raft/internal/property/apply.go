@@ -34,6 +34,10 @@ var EntriesAreAppliedInOrder = Checks.Add(sim.Check{
 
 // AppliedOutOfOrder describes a violation of [EntriesAreAppliedInOrder].
 func AppliedOutOfOrder(server string, index int, command any, previousIndex int) contract.Message {
+	if previousIndex == 0 {
+		return contract.Say("%s has applied index %d (%v) first. A server must apply every entry "+
+			"once, in log order, from index 1.", server, index, ShortCommand(command))
+	}
 	return contract.Say(
 		"%s has applied index %d (%v) after index %d. A server must apply every entry once, in "+
 			"log order, from index 1.", server, index, ShortCommand(command), previousIndex)

@@ -13,7 +13,7 @@ import (
 // should have ended.
 
 // blockedGoroutines returns a finding for each line at which a server's goroutine is wrongly
-// blocked. The oldest wait comes first, since the others may be its consequences. The last two
+// blocked. The oldest wait comes first, since the others may be its consequences. The last
 // findings, which may be empty, cover killed servers and the function named by the failed check.
 func (q *quoter) blockedGoroutines() []finding {
 	// Each goroutine costs a search of the journal, and thousands may have leaked.
@@ -34,7 +34,8 @@ func (q *quoter) blockedGoroutines() []finding {
 			reported[s.Note] = true
 		}
 	}
-	return append(findings, q.blockedAfterKill(), q.blockedInFunc())
+	inFunc := q.blockedInFunc()
+	return append(findings, q.blockedAfterKill(), inFunc, q.contrastWait(inFunc.step))
 }
 
 // examineWait returns a finding if a long wait is a send without a receiver, or a missed wake-up.
@@ -86,7 +87,7 @@ func (q *quoter) missedWakeup(wait step) finding {
 	}
 	for _, field := range guard.reads() {
 		write := q.lastTargeting(field, q.end(), func(s step) bool {
-			return s.Owner == wait.Owner && s.isWrite() && q.At-s.At > stuckThreshold
+			return s.Owner == wait.Owner && s.changesState() && q.At-s.At > stuckThreshold
 		})
 		if write.index > wait.index {
 			f := finding{step: wait, heading: contract.Say(
@@ -192,7 +193,7 @@ func (q *quoter) blockedInFunc() finding {
 			entry = q.entryOf(q.callSite(entry))
 		}
 		if entry.exists() && entry.Task == s.Task && q.At-entry.At >= stuckThreshold {
-			return finding{step: s, heading: contract.Say("%s waits in %s", s.node(), q.Func)}
+			return q.whereItIs(s, contract.Say("%s waits in %s", s.node(), q.Func))
 		}
 	}
 	return finding{}

@@ -12,8 +12,8 @@ import (
 //
 //	kv/1 handled Add of client/0, at 2.500s:
 //	  reply.Err = ErrFull               // in Add
-//	  if len(kv.rows) >= kv.limit {     // true
-//	  kv.rows = append(kv.rows, row)    // last write to rows, in insert, at 1.200s
+//	  if len(kv.rows) >= kv.limit {     // 2 >= 2
+//	  kv.rows = append(kv.rows, row)    // last write to rows: len 1 → len 2, in insert, at 1.200s
 
 // addQuote appends to q.quotes a quote that shows the line of f, followed by the lines of deps.
 // The heading includes the time, unless f happened just before the failure.
@@ -23,7 +23,7 @@ func (q *quoter) addQuote(f finding, deps []dep) {
 		heading = contract.Say("%s, at %s", heading, fmt.Sprintf("%.3fs", at.Seconds()))
 	}
 	quote := contract.Quote{Node: f.node(), Heading: contract.Say("%s:", heading)}
-	q.addLines(&quote, f, append([]dep{{step: f.step}}, deps...))
+	q.addLines(&quote, f, append([]dep{{step: f.step, remark: f.remark}}, deps...))
 	q.quotes = append(q.quotes, quote)
 }
 
@@ -40,7 +40,7 @@ func (f finding) lastStep() step {
 // function and the time only if they differ from those of the line above.
 func (q *quoter) addLines(quote *contract.Quote, f finding, deps []dep) {
 	shownTime := f.lastStep().At
-	for _, d := range deps {
+	for _, d := range q.inSameRounds(deps) {
 		remarks := []contract.Message{q.remarkOn(d, f)}
 		continuesFunc := len(quote.Lines) > 0 && quote.Lines[len(quote.Lines)-1].Func == d.Func
 		declaresFunc := d.isEntry() && !d.isClosureEntry()
@@ -57,24 +57,26 @@ func (q *quoter) addLines(quote *contract.Quote, f finding, deps []dep) {
 	}
 }
 
-// remarkOn returns the comment to print beside the line of d, such as "true" or "last write to
-// rows". It may return the zero message.
+// remarkOn returns the comment to print beside the line of d, such as "3 >= 2" or "last write to
+// rows: len 1 → len 2". It may return the zero message.
 func (j *journal) remarkOn(d dep, f finding) contract.Message {
-	switch {
-	case !d.remark.IsZero():
-		return d.remark
-	case d.isCondition():
-		return contract.Say("%t", d.True) // the result of the condition
-	case d.is(stalls.Range):
+	if d.is(stalls.Range) {
 		return contract.Say("a map has no order")
-	case !d.isWrite(), d.step == f.step:
-		return contract.Message{}
-	case f.isWrite() && f.target() == d.target() && j.isLastWriteBefore(d.step, f.step):
-		return contract.Say("previous write to %s", d.writtenName())
-	case j.isLastWriteBefore(d.step, f.lastStep()):
-		return contract.Say("last write to %s", d.writtenName())
 	}
-	return contract.Message{}
+	if !d.remark.IsZero() || !d.isWrite() || d.step == f.step {
+		return contract.Join("; ", d.describeValues(), d.remark)
+	}
+	name, change := d.describeWrite()
+	var which contract.Message
+	switch {
+	case f.isWrite() && f.target() == d.target() && j.isLastWriteBefore(d.step, f.step):
+		which = contract.Say("previous write to %s", name)
+	case j.isLastWriteBefore(d.step, f.lastStep()):
+		which = contract.Say("last write to %s", name)
+	default:
+		return d.describeValues()
+	}
+	return contract.Join(": ", which, change)
 }
 
 // isLastWriteBefore reports whether it is certain that no other write to the same field lies

@@ -38,6 +38,8 @@ type journal struct {
 
 	// endsAtConditions keeps slices from following the values that conditions have read.
 	endsAtConditions bool
+	// seeksSkippedWrites adds to slices the conditions that have kept a field from changing.
+	seeksSkippedWrites bool
 	// onlyFields, if set, keeps the writes to all fields with other names out of slices.
 	onlyFields []*regexp.Regexp
 

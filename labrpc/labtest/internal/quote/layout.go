@@ -17,6 +17,7 @@ import (
 type finding struct {
 	step
 	heading contract.Message // says what happened, such as "kv/1 handled Get of client/0"
+	remark  contract.Message // follows the values of the headline
 	related []dep            // further steps at which the slice starts
 	end     step             // the step that completed the action, if that is a later one
 	isBrief bool             // whether only the headline is quoted
@@ -67,7 +68,7 @@ func (q *quoter) quoteFindings(findings ...finding) {
 		}
 	}
 	switch {
-	case q.analyzesService:
+	case q.analyzesService, q.Leads != nil:
 		q.quoteTogether(distinct[:min(len(distinct), maxServiceFindings)])
 	case len(distinct) > 1:
 		q.quoteFinding(distinct[0], q.linesLeft()-secondaryLines)
@@ -84,14 +85,14 @@ func (q *quoter) quoteFinding(f finding, limit int) {
 	}
 }
 
-// quoteTogether quotes a service's findings, whose dependencies compete for the remaining lines.
+// quoteTogether quotes findings whose dependencies compete for the remaining lines.
 func (q *quoter) quoteTogether(findings []finding) {
 	var candidates []dep
 	for i, f := range findings {
 		for _, d := range q.sliceOf(f) {
 			isHeadline := slices.ContainsFunc(findings,
 				func(other finding) bool { return other.sameLine(d.step) })
-			if isHeadline || !d.isQuotable() || !q.mattersInService(d, f) {
+			if isHeadline || !d.isQuotable() || q.analyzesService && !q.mattersInService(d, f) {
 				continue
 			}
 			d.findingIndex = i
@@ -182,13 +183,15 @@ func preferCondition(d dep, candidates []dep) dep {
 	if d.isWrite() || d.isCondition() {
 		return d
 	}
+	next := d
 	for _, other := range candidates {
 		follows := other.Task == d.Task && other.index > d.index
-		if follows && other.isCondition() && other.sameLine(d.step) {
-			return other
+		isNearer := next.index == d.index || other.index < next.index
+		if follows && isNearer && other.isCondition() && other.sameLine(d.step) {
+			next = other
 		}
 	}
-	return d
+	return next
 }
 
 // linesLeft returns how many more lines the report has room for.

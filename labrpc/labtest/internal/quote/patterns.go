@@ -3,6 +3,8 @@ package quote
 import (
 	"regexp"
 	"strings"
+
+	"6.824/labrpc/labtest/internal/stalls"
 )
 
 // This file recognizes the purpose of a step (an executed line) from the names in its source. The
@@ -15,6 +17,8 @@ var (
 	// restoreNames matches the sources of a snapshot to restore: msg.Snapshot and
 	// persister.ReadSnapshot.
 	restoreNames = regexp.MustCompile(`\.Snapshot\b|ReadSnapshot`)
+	// timerNames matches the channels of timers in a line of code.
+	timerNames = regexp.MustCompile(`time\.(After|Tick)\(|\.C\b`)
 	// encodingNames matches serialization functions, such as Encode and Marshal.
 	encodingNames = regexp.MustCompile(`(?i)\b(encode|marshal)\b`)
 	// bookkeepingNames matches the type and the log index of an ApplyMsg, as in msg.SnapshotIndex,
@@ -43,6 +47,12 @@ func (s step) accessesChannelElement() bool {
 	}
 	collection := s.Indices.What // identifies the map or slice, and ends with its type
 	return strings.Contains(collection, "chan ")
+}
+
+// waitsForTimer reports whether s sleeps, or waits for a timer among other things.
+func (s step) waitsForTimer() bool {
+	return s.is(stalls.Enter) && s.opName() == "Sleep" ||
+		s.isWait() && timerNames.MatchString(s.Code)
 }
 
 // deletesMapEntry reports whether the line of s calls the built-in function delete.

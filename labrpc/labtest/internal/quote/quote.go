@@ -4,7 +4,8 @@
 // It works in three stages. A [rule] finds the steps at which the failure became visible, called
 // findings. A dynamic slice then follows each finding back to the steps that it depends on
 // (slice.go). Last, the most relevant steps are chosen (layout.go) and formatted as quotes
-// (format.go).
+// (format.go), with their values (values.go). A finding may also be the branch at which the
+// failure has parted from a twin that went well (contrast.go).
 //
 // The package uses these terms:
 //
@@ -42,6 +43,7 @@ type Failure struct {
 	BlamedReturnAt time.Duration // the return time of the client operation that is wrong
 	Reporter       string        // the machine that reported its state at the time At
 	IsPanic        bool          // whether the failure is a panic
+	Leads          []Lead        // where the suite would begin to look
 	// OnlyWaits restricts the quotes to goroutines that are blocked.
 	OnlyWaits bool
 	// KnownQuotes holds quotes that the caller already has. Their lines are not repeated.
@@ -91,6 +93,7 @@ type rule struct {
 func rules() []rule {
 	return []rule{
 		panicRule,
+		leadRule,
 		requestRule,
 		handlerRule,
 		itemRule,
@@ -125,6 +128,7 @@ func Lines(steps []stalls.Step, f Failure) []contract.Quote {
 // a line.
 func (q *quoter) applyRules() []string {
 	q.narrowSlices()
+	q.seeksSkippedWrites = q.Kind == contract.Liveness
 
 	var names []string
 	explained := false

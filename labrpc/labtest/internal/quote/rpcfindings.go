@@ -103,6 +103,7 @@ func (j *journal) hangingHandler(c *call) finding {
 		"%s has not answered %s of %s, and got this far", c.To, shortMethod(c.Method), c.From)}
 	setIfEmpty(&f.step, last)
 	f.pin(last, rootDistance)
+	j.addCallers(&f)
 	return f
 }
 

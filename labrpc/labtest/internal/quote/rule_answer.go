@@ -153,7 +153,7 @@ func (q *quoter) quoteLastWrites(node string) {
 func writesAmong(steps []step) finding {
 	var f finding
 	for _, s := range steps {
-		if s.isWrite() && len(f.related) < maxRoots {
+		if s.changesState() && len(f.related) < maxRoots {
 			setIfEmpty(&f.step, s)
 			f.addRelated(s, fieldDistance+len(f.related)) // earlier writes rank slightly lower
 		}

@@ -1,10 +1,12 @@
 package quote
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
@@ -25,14 +27,15 @@ var fieldRule = rule{
 
 // quoteFields implements [fieldRule].
 func (q *quoter) quoteFields() {
+	if q.Server == "" { // Quote only a server that the check's text names, if it names any.
+		isNamed := func(s step) bool { return !fault.IsClient(s.node()) && q.namesNode(s.node()) }
+		write, _ := q.lastTargetingName(q.Fields[0],
+			func(s step) bool { return s.isWrite() && isNamed(s) })
+		q.Server = cmp.Or(write, first(slices.Values(q.finalSteps), isNamed)).node()
+	}
 	if q.Kind == contract.Space {
 		q.quoteFindings(q.skippedWrites()...)
 		return
-	}
-	if q.Server == "" { // prefer a server that the check's text names
-		write, _ := q.lastTargetingName(q.Fields[0],
-			func(s step) bool { return s.isWrite() && q.namesNode(s.node()) })
-		q.Server = write.node()
 	}
 	q.quoteFindings(q.withFieldWrites(finding{}))
 }
@@ -124,7 +127,7 @@ func (q *quoter) focusOnField(f *finding, write *dep, names *regexp.Regexp) {
 	case q.SentRequest != nil && setsArgument.exists():
 		f.pin(f.step, rootDistance)
 		f.step = setsArgument
-		if write.index > setsArgument.index {
+		if write.index > setsArgument.index && write.changesState() {
 			*write = leaf(write.step, write.distance,
 				contract.Say("changes %s after the request was built", write.writtenName()))
 		}
@@ -171,8 +174,15 @@ func (q *quoter) skippedWrites() []finding {
 			isCandidate := s.isCondition() && !s.InBoot && !s.sameFunc(excluded)
 			return isSuspect && isCandidate && q.isOnServer(s)
 		})
-		return finding{step: condition,
+		f := finding{step: condition,
 			heading: contract.Say("%s decided whether to change %s", condition.node(), field.Name)}
+		if !isField(field) {
+			f.heading = contract.Say("%s decided whether to call %s", condition.node(), field.Name)
+		}
+		if now := q.finalStepOf[condition.Task]; now.sameFunc(condition) && now.waitsForTimer() {
+			f.related = append(f.related, leaf(now, rootDistance, contract.Say("waits here now")))
+		}
+		return f
 	}
 	latest := lastOutside(step{})
 	return []finding{latest, lastOutside(latest.step)}

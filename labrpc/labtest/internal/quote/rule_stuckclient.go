@@ -33,6 +33,10 @@ const maxWaitChain = 3
 // since it is nearest to the cause. If no client is waiting, nothing is quoted.
 func (q *quoter) quoteStuckClient() {
 	waiters := q.findWaiters()
+	if silent := q.silentCall(waiters); silent.exists() {
+		q.quoteFindings(silent, q.contrastWait(silent.step))
+		return
+	}
 	if len(waiters) == 0 || waiters[0].op == nil {
 		return
 	}
@@ -55,6 +59,31 @@ func (q *quoter) quoteStuckClient() {
 	const pollersRank = 2
 	findings = slices.Insert(findings, min(pollersRank, len(findings)), q.explainPollers(c)...)
 	q.quoteFindings(findings...)
+}
+
+// silentCall returns a finding for a client's operation that has not returned, and for which no
+// request has been under way for a while. It prefers the first waiter, if that is a client.
+func (q *quoter) silentCall(waiters []waiter) finding {
+	var op *stalls.Operation
+	if len(waiters) > 0 && waiters[0].op != nil {
+		op = waiters[0].op
+	}
+	for _, last := range q.finalSteps {
+		isOpen := last.Op != nil && !q.hasReturned(last.Op) && q.At-last.Op.At >= recentSpan
+		if !isOpen || op != nil && last.Op != op {
+			continue
+		}
+		isBusy := func(c *call) bool {
+			isUnanswered := c.returnedIndex == 0 && !c.failed
+			return (isUnanswered || q.age(c) < recentSpan) && q.sendStep(c).Op == last.Op
+		}
+		if lastCall(q.requests, isBusy) != nil {
+			return finding{}
+		}
+		return q.whereItIs(last, contract.Say("%s, in %s for %v, sends nothing, and was last here",
+			last.node(), last.Op.Func, Round(q.At-last.Op.At)))
+	}
+	return finding{}
 }
 
 // waitChain returns the first waiter, then a waiter that may be blocking the first, and so on.
@@ -100,11 +129,11 @@ func (q *quoter) describeChain(chain []waiter) {
 	}
 }
 
-// retryLoop returns a finding for the loop in which w repeats the call c. The finding is empty if
+// retryLoop returns a finding for the loop in which w repeats the call c. It has only the send if
 // c hangs and w made only a few tries, because w is then blocked rather than looping.
 func (q *quoter) retryLoop(w waiter, c *call) finding {
 	if q.isHanging(c) && len(w.tries) < recentTries {
-		return finding{}
+		return q.explainSend(c).brief()
 	}
 	finished := lastCall(w.tries, func(try *call) bool { return try.caller.exists() })
 	if !c.caller.exists() && finished != nil {
@@ -116,14 +145,22 @@ func (q *quoter) retryLoop(w waiter, c *call) finding {
 		{step: decision, pinned: true, isLeaf: decision.isCondition()},
 		leaf(q.outermostLoop(w, f.step), rootDistance, contract.Say("the loop that retries")),
 	}
+	q.addCallers(&f)
 	return f
 }
 
-// outermostLoop returns the outermost loop around send that iterated during the recent tries.
-func (j *journal) outermostLoop(w waiter, send step) step {
+// outermostLoop returns the outermost loop around send that iterated during the recent tries of
+// the same request.
+func (q *quoter) outermostLoop(w waiter, send step) step {
 	var loop step
-	since := w.tries[max(0, len(w.tries)-recentTries)].sentIndex
-	for s := range j.backFrom(send) {
+	since := w.sentIndex
+	for _, try := range slices.Backward(w.tries[max(0, len(w.tries)-recentTries):]) {
+		if try.Method != w.Method || !slices.Equal(q.shardsOf(try), q.shardsOf(w.call)) {
+			break
+		}
+		since = try.sentIndex
+	}
+	for s := range q.backFrom(send) {
 		if s.index <= since || !s.is(stalls.Loop) {
 			continue
 		}

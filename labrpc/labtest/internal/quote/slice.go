@@ -22,7 +22,7 @@ type dep struct {
 	pinned bool
 	// isLeaf keeps the slice from following the step's own dependencies.
 	isLeaf bool
-	remark contract.Message // if set, replaces the usual comment beside the line
+	remark contract.Message // if set, follows the line's values, in place of the usual comment
 	// consumer is set if the step assigns a local variable. It is the step that uses the variable.
 	consumer step
 	// findingIndex is the index of the finding that the dep belongs to, when several findings

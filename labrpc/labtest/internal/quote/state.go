@@ -25,6 +25,7 @@ func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 		return nil
 	}
 	deps := j.writeDeps(read, field, j.writeSearchStart(read, field))
+	deps = append(deps, j.originDeps(read, write, field)...)
 	if read.isWrite() {
 		return deps
 	}
@@ -34,6 +35,35 @@ func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 	if neverChanged := !write.exists() || write.inFirstBoot(); neverChanged {
 		skipped := j.lastSkippedWrite(read, field)
 		deps = append(deps, dep{step: skipped, distance: fieldDistance, pinned: true})
+	} else if j.seeksSkippedWrites {
+		skipped := j.lastSkippedWrite(read, field)
+		if skipped.index > write.index && skipped.skipsWrite() && !skipped.sameFunc(read) {
+			deps = append(deps, dep{step: skipped, distance: executionDistance})
+		}
+	}
+	return deps
+}
+
+// originDeps returns the steps behind write, the last write to a field, that its line does not
+// show: the last change, if write has stored the old value again, and the field's first value, if
+// that is a constant and has hardly changed since.
+func (j *journal) originDeps(read, write step, field stalls.Var) (deps []dep) {
+	lastChange := func(before int) step {
+		return j.lastTargeting(field, before, func(s step) bool {
+			return s.Owner == read.Owner && s.changesState() && j.mayBeSameElement(s, read, field)
+		})
+	}
+	change := write
+	if write.isWrite() && !write.changesState() {
+		change = lastChange(write.index)
+		deps = append(deps, dep{step: change, distance: fieldDistance})
+	}
+	if change.exists() && !change.InBoot && slices.Contains(change.reads(), field) {
+		change = lastChange(change.index) // as before x++
+	}
+	isChosen := change.Step.Values.New().IsWhole && len(change.reads()) == 0
+	if change.inFirstBoot() && isChosen {
+		deps = append(deps, dep{step: change, distance: fieldDistance, pinned: true})
 	}
 	return deps
 }

@@ -42,26 +42,10 @@ func (q *quoter) explainUnservedCall(c *call) []finding {
 		applier.heading = contract.Say("the applier of %s has got no further", c.To)
 		return []finding{applier, refusal}
 	}
-	expectedResult := q.isHanging(c) || q.handlerWaited(c)
-	if expectedResult && last.index > c.deliveredIndex {
-		return []finding{refusal, q.firstEntryApplied(c, last)}
+	if q.isHanging(c) || q.handlerWaited(c) {
+		return []finding{refusal, q.contrastWait(first(q.handlerSteps(c), step.isWait))}
 	}
 	return []finding{refusal}
-}
-
-// firstEntryApplied returns a finding for the conditions that the applier evaluated for the first
-// log entry after c arrived. That entry most likely holds c's operation. last is the applier's
-// last step.
-func (j *journal) firstEntryApplied(c *call, last step) finding {
-	earliest := last
-	for s := range j.between(c.deliveredIndex, last.index) {
-		if j.isApplierStepFor(s, c) && !j.inRaft(s) && s.appliesEntry() {
-			earliest = s
-		}
-	}
-	f := decisionsAmong(j.applyIteration(earliest))
-	f.heading = contract.Say("the applier of %s ran after that request had come", c.To)
-	return f
 }
 
 // isBlockedOrExited reports whether an applier's last step shows that it has exited, or is blocked

@@ -6,9 +6,6 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Do not rename this file. The lab command looks for it to learn whether this version of the
-// package can record indices: see instrument.IndexFile.
-
 // An Index records the key with which a goroutine last accessed a map or a slice, so that a report
 // can tell kv.data["a"] from kv.data["b"].
 //

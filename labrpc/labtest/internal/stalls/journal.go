@@ -16,6 +16,7 @@ type Step struct {
 	Message *labrpc.Event // the network event, or nil
 	Owner   *Owner        // the process or test client that executed the line
 	Indices *Index        // the keys with which the goroutine has just accessed maps and slices
+	Values  *Values       // what the line has compared, stored or returned, or nil
 	Op      *Operation    // the client operation in progress, or nil
 	At      time.Duration
 
@@ -45,7 +46,7 @@ type journal struct {
 	channelNumbers map[unsafe.Pointer]int32 // the Step.Channel of each channel
 }
 
-// maxSteps bounds the memory of a journal to about 72 MB, not counting messages and indices.
+// maxSteps bounds the memory of a journal to about 80 MB, without messages, indices and values.
 const maxSteps = 1 << 20
 
 // openJournals counts the directors that keep a journal. While it is zero, an instrumented line

@@ -4,8 +4,7 @@ package stalls
 // generates a table of notes for each file that it instruments. Each execution of such a line is a
 // [Step].
 //
-// The command and this package may be from different releases, so the fields and their formats
-// must not change.
+// The command may be from a later release than this package, so a field can only be added.
 type Note struct {
 	// Place gives the position and the text of the line. Place.What names the subject of the line,
 	// such as the written field or the called method. The Kind constants give the details.
@@ -29,6 +28,9 @@ type Note struct {
 	// lists the variables that the controlled code may write. For a Wait or a Signal, it lists the
 	// condition variables or channels.
 	On string
+
+	// Values is the pattern in which a report shows the line's operands, or "". See [Values.In].
+	Values string
 }
 
 // FuncValue is the placeholder name of an anonymous function. The [Begin] note of a function

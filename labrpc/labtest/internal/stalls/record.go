@@ -21,6 +21,8 @@ type taskJournal struct {
 	indexedAt time.Duration // when indices was last extended
 	operation *Operation    // the client operation in progress, or nil
 
+	values map[*Note]*Values // of the lines that the goroutine is evaluating
+
 	crashedInSave bool // whether the process crashed during a disk write of this goroutine
 	crashedAt     time.Duration
 }
@@ -51,6 +53,7 @@ func (d *Director) record(t *task, s Step) {
 	}
 	s.At = d.world.Now()
 	s.AfterCrash = !t.owner.Alive()
+	s.Values = t.takeValues(s.Note)
 
 	// After a crash, record only the steps that show where the process's goroutines are blocked,
 	// and which disk write the crash prevented.

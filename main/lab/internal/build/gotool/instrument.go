@@ -13,31 +13,44 @@ import (
 // buildInstrumented builds a test binary in which package instrument has rewritten the code under
 // test. If the rewriting fails or its result does not compile, it builds the original code.
 func (t Tool) buildInstrumented(ctx context.Context, pkg, out string, opt BuildOptions) error {
+	packages, _ := opt.listDependencies() // The rewriting reports the error.
+	detail := instrument.Values
+	if requireKit(packages, oldestForValues) != nil {
+		detail = instrument.Notes
+	}
+	reason, err := t.buildWithDetail(ctx, pkg, out, opt, detail)
+	if reason != nil && detail == instrument.Values {
+		reason, err = t.buildWithDetail(ctx, pkg, out, opt, instrument.Notes)
+	}
+	if reason != nil {
+		return t.buildUninstrumented(ctx, pkg, out, opt, reason)
+	}
+	return err
+}
+
+// buildWithDetail is one attempt of [Tool.buildInstrumented]. reason says why the rewritten code
+// can't be built, and err is any other error.
+func (t Tool) buildWithDetail(ctx context.Context, pkg, out string, opt BuildOptions,
+	detail instrument.Detail) (reason, err error) {
 	tempDir, err := os.MkdirTemp(filepath.Dir(out), "stalls-")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer os.RemoveAll(tempDir)
 
-	overlayFile, blocks, err := t.writeInstrumentedOverlay(tempDir, opt)
-	if err != nil {
-		return t.buildUninstrumented(ctx, pkg, out, opt, err)
+	overlayFile, blocks, reason := t.writeInstrumentedOverlay(tempDir, opt, detail)
+	if reason != nil {
+		return reason, nil
 	}
-
-	instrumentedOpt := opt
-	instrumentedOpt.Overlay = overlayFile
-	err = t.buildWithRuntime(ctx, pkg, out, instrumentedOpt)
+	opt.Overlay = overlayFile
+	err = t.buildWithRuntime(ctx, pkg, out, opt)
 	if buildErr, ok := errors.AsType[*BuildError](err); ok {
-		return t.buildUninstrumented(ctx, pkg, out, opt, errors.New(buildErr.FirstMessage()))
+		return errors.New(buildErr.FirstMessage()), nil
 	}
-	if err != nil {
-		return err
-	}
-
-	if blocks != nil {
+	if err == nil && blocks != nil {
 		opt.OnBlocks(blocks)
 	}
-	return nil
+	return nil, err
 }
 
 // buildUninstrumented builds the original code after instrumentation has failed for the given
@@ -56,7 +69,7 @@ func (t Tool) buildUninstrumented(ctx context.Context, pkg, out string, opt Buil
 
 // writeInstrumentedOverlay writes an overlay with the instrumented code into dir. It returns the
 // overlay's JSON file, and the blocks of code that have coverage marks.
-func (t Tool) writeInstrumentedOverlay(dir string, opt BuildOptions) (
+func (t Tool) writeInstrumentedOverlay(dir string, opt BuildOptions, detail instrument.Detail) (
 	string, []instrument.Block, error) {
 	overlay, err := t.readOverlay(opt.Overlay)
 	if err != nil {
@@ -72,7 +85,7 @@ func (t Tool) writeInstrumentedOverlay(dir string, opt BuildOptions) (
 		if !isUnderTest(pkg.ImportPath, opt.StallReferences) {
 			continue
 		}
-		if err := inst.instrumentPackage(pkg); err != nil {
+		if err := inst.instrumentPackage(pkg, detail); err != nil {
 			return "", nil, err
 		}
 	}
@@ -111,7 +124,7 @@ func newInstrumenter(packages []dependency, overlay overlay, opt BuildOptions) *
 }
 
 // instrumentPackage rewrites the non-test files of pkg, and adds the results to inst.texts.
-func (inst *instrumenter) instrumentPackage(pkg dependency) error {
+func (inst *instrumenter) instrumentPackage(pkg dependency, detail instrument.Detail) error {
 	sources, err := inst.overlay.readSources(pkg)
 	if err != nil {
 		return err
@@ -127,7 +140,6 @@ func (inst *instrumenter) instrumentPackage(pkg dependency) error {
 	if inst.opt.wantsCoverage(pkg.ImportPath) {
 		blocks = &inst.blocks
 	}
-	detail := instrument.Notes
 	if inst.hasUserCode && IsTinySolution(pkg.ImportPath) {
 		detail = instrument.NoNotes // failure reports should quote only the user's code
 	}

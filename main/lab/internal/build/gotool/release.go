@@ -14,6 +14,8 @@ const (
 	oldestRelease = 9
 	// oldestForGrades is the first release whose suites sign their results.
 	oldestForGrades = 10
+	// oldestForValues is the first release whose reports show the values of a line.
+	oldestForValues = 10
 )
 
 // releaseConstant matches the declaration of contract.Release.
@@ -21,14 +23,17 @@ var releaseConstant = regexp.MustCompile(`(?m)^const Release = (\d+)`)
 
 // checkRelease returns an error if the packages of a test binary include the test kit of a release
 // before [oldestRelease].
-func checkRelease(packages []dependency) error {
+func checkRelease(packages []dependency) error { return requireKit(packages, oldestRelease) }
+
+// requireKit is [checkRelease] for any release.
+func requireKit(packages []dependency, oldest int) error {
 	i := slices.IndexFunc(packages, func(pkg dependency) bool {
 		return pkg.plainImportPath() == "6.824/labrpc/labtest" && pkg.Dir != ""
 	})
 	if i < 0 {
 		return nil
 	}
-	return requireRelease(filepath.Dir(filepath.Dir(packages[i].Dir)), oldestRelease)
+	return requireRelease(filepath.Dir(filepath.Dir(packages[i].Dir)), oldest)
 }
 
 // CheckCanGrade returns an error if the library in dir is too old to grade with.

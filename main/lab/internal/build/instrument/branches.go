@@ -80,7 +80,7 @@ func (f *file) noteIf(s *ast.IfStmt) {
 	case checksUnexpectedError(s): // record the check only if the error occurs
 		f.insert(s.Body.Lbrace+1, f.emitNotes(n))
 	case f.isRecordedIf(s):
-		f.wrap(s.Cond, "If", f.addNote(n))
+		f.recordCondition(s.Cond, n)
 	}
 }
 
@@ -88,7 +88,7 @@ func (f *file) noteIf(s *ast.IfStmt) {
 func (f *file) noteFor(loop *ast.ForStmt) {
 	f.noteRetryLoop(loop, loop.Body)
 	if loop.Cond != nil && !f.isTrivialCondition(loop.Cond) && !isCountingLoop(loop) {
-		f.wrap(loop.Cond, "If", f.addNote(f.conditionNote(loop.Cond, loop)))
+		f.recordCondition(loop.Cond, f.conditionNote(loop.Cond, loop))
 	}
 	if f.mayAssignState(loop.Post) { // a post statement must stay a single statement
 		f.insert(loop.Post.Pos(), "func() { ")
@@ -124,7 +124,7 @@ func (f *file) noteSwitch(body *ast.BlockStmt, tag ast.Node) {
 		if tag == nil && len(clause.List) == 1 && !types.IsInterface(f.typeOf(clause.List[0])) {
 			n := f.conditionNote(clause.List[0], clause)
 			n.scopeEnd = max(n.scopeEnd, body.End()) // the condition also controls the later cases
-			f.wrap(clause.List[0], "If", f.addNote(n))
+			f.recordCondition(clause.List[0], n)
 			continue
 		}
 		n := note{kind: conditionNote, pos: clause.Pos(), quoteEnd: clause.Colon,

@@ -49,6 +49,8 @@ type funcContext struct {
 
 	lastCallEnd  token.Pos // the end of the last call or receive in the statements visited so far
 	lastConstEnd token.Pos // the end of the last constant declaration visited so far
+
+	oldReads string // the statements that read old values, for the statement being visited
 }
 
 // parseFiles parses a package's sources, in the order of their paths.

@@ -2,7 +2,8 @@
 // and observe it. It inserts:
 //
 //   - sites, at which the simulator may stall (pause) a goroutine (sites.go);
-//   - notes, which record the executed lines that a failure report may quote (notes.go);
+//   - notes, which record the executed lines that a failure report may quote (notes.go),
+//     and their values (values.go);
 //   - coverage marks, which record the blocks that a run has executed (blocks.go);
 //   - wrappers that copy printed text into the trace (print.go).
 //
@@ -27,6 +28,8 @@ const (
 	NoNotes Detail = iota
 	// Notes records the executed lines, map keys and the operations of clients.
 	Notes
+	// Values also records what those lines compare, store and return.
+	Values
 )
 
 // Package instruments the files of a package, and returns those that have changed. Both maps are

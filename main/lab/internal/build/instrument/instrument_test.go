@@ -12,7 +12,7 @@ import (
 )
 
 func instrumented(t *testing.T, text string) string {
-	changed, err := Package(map[string][]byte{"a.go": []byte(text)}, nil, Notes)
+	changed, err := Package(map[string][]byte{"a.go": []byte(text)}, nil, Values)
 	require.NoError(t, err)
 	return string(changed["a.go"])
 }
@@ -94,7 +94,7 @@ func TestOddCodeKeepsItsMeaning(t *testing.T) {
 	require.NoError(t, err)
 	windows := "\ufeff" + strings.ReplaceAll(string(text), "\n", "\r\n") + "// no newline"
 	path := filepath.Join(t.TempDir(), "odd.go")
-	changed, err := Package(map[string][]byte{path: []byte(windows)}, new([]Block), Notes)
+	changed, err := Package(map[string][]byte{path: []byte(windows)}, new([]Block), Values)
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(path, changed[path], 0o644))
 	out, err := exec.Command("go", "run", path).CombinedOutput()

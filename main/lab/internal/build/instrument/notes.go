@@ -1,7 +1,9 @@
 package instrument
 
 import (
+	"cmp"
 	"fmt"
+	"go/ast"
 	"go/token"
 	"strings"
 )
@@ -25,6 +27,16 @@ type note struct {
 	// isMinor gives the line a low priority in reports. An example is a line that only copies a
 	// value.
 	isMinor bool
+
+	code   string  // the text to quote, if it is not that of the lines
+	values pattern // see values.go
+	// hasOld says that the old value of a write can be read just before its statement.
+	hasOld bool
+}
+
+// isWrite reports whether the note describes a write of any kind.
+func (n note) isWrite() bool {
+	return n.kind == writeNote || n.kind == localNote || n.kind == replyNote
 }
 
 // A noteKind classifies the line that a note describes. The values are those of stall.Note.Kind.
@@ -55,20 +67,54 @@ const funcValue = "func"
 // addNote adds a note to the file's table, and returns an expression for its address.
 func (f *file) addNote(n note) string {
 	const maxCodeRunes = 1000
-	return f.notes.add(fmt.Sprintf(
-		"{Place: %s, Package: %q, Func: %q, Handler: %t, Kind: %q, Helper: %t, Until: %d, "+
-			"Reads: %q, Calls: %q, On: %q}",
-		f.placeLiteral(place{label: n.label, pos: n.pos}, n.quoteEnd, maxCodeRunes), f.Name.Name,
+	code := cmp.Or(n.code, f.joinLines(n.pos, max(n.pos, n.quoteEnd)))
+	fields := fmt.Sprintf(
+		"Place: %s, Package: %q, Func: %q, Handler: %t, Kind: %q, Helper: %t, Until: %d, "+
+			"Reads: %q, Calls: %q, On: %q",
+		f.placeLiteral(place{label: n.label, pos: n.pos}, code, maxCodeRunes), f.Name.Name,
 		f.fn.Name.Name, n.kind == handlerNote, n.kind, n.isMinor, f.fset.Position(n.scopeEnd).Line,
-		n.reads, n.calls, n.targets))
+		n.reads, n.calls, n.targets)
+	if f.recordsValues(n) {
+		fields += fmt.Sprintf(", Values: %q", n.values.text)
+	}
+	return f.notes.add("{" + fields + "}")
 }
 
+// recordCondition adds the note of a condition, and wraps the condition and its operands.
+func (f *file) recordCondition(cond ast.Expr, n note) {
+	n.values = f.conditionPattern(cond)
+	address := f.addNote(n)
+	f.wrap(cond, "If", address)
+	f.wrapOperands(n, address)
+}
+
+// wrapOperands wraps the operands of the note at address, which describes no write.
+func (f *file) wrapOperands(n note, address string) {
+	if f.recordsValues(n) {
+		for slot, operand := range n.values.operands {
+			f.wrap(operand, "Value", fmt.Sprint(address, ", ", slot))
+		}
+	}
+}
+
+func (f *file) recordsValues(n note) bool { return f.detail == Values && n.values.operands != nil }
+
 // emitNotes adds notes to the file's table, and returns the statements that record their execution.
-// Each statement ends in "; ".
+// Each statement ends in "; ". Those that must precede a write are added to f.oldReads.
 func (f *file) emitNotes(notes ...note) string {
 	var text strings.Builder
 	for _, n := range notes {
-		fmt.Fprintf(&text, "labstall.Pass(%s); ", f.addNote(n))
+		address := f.addNote(n)
+		if !n.isWrite() || !f.recordsValues(n) {
+			fmt.Fprintf(&text, "labstall.Pass(%s); ", address)
+			f.wrapOperands(n, address)
+			continue
+		}
+		arguments := address + ", " + f.look(n.values)
+		fmt.Fprintf(&text, "labstall.Wrote(%s); ", arguments)
+		if n.hasOld {
+			f.oldReads += "labstall.Old(" + arguments + "); "
+		}
 	}
 	return text.String()
 }

@@ -28,7 +28,7 @@ func testInstrumented(t *testing.T, dir string) {
 	require.NoError(t, err)
 	text, err := os.ReadFile(path)
 	require.NoError(t, err)
-	changed, err := Package(map[string][]byte{path: text}, nil, Notes)
+	changed, err := Package(map[string][]byte{path: text}, nil, Values)
 	require.NoError(t, err)
 	source, overlay := filepath.Join(t.TempDir(), "a.go"), filepath.Join(t.TempDir(), "overlay")
 	require.NoError(t, os.WriteFile(source, changed[path], 0o644))

@@ -41,7 +41,7 @@ func (f *file) addSite(op place, side side, neighbor place) string {
 // sitePlaceLiteral returns the source of a stall.Place within a stall.Site.
 func (f *file) sitePlaceLiteral(p place) string {
 	const maxCodeRunes = 120
-	return f.placeLiteral(p, token.NoPos, maxCodeRunes)
+	return f.placeLiteral(p, f.joinLines(p.pos, p.pos), maxCodeRunes)
 }
 
 // insertSiteAfter inserts, at pos, a site that follows op and precedes next.
@@ -105,6 +105,7 @@ func (f *file) instrumentStatements(list []ast.Stmt, blockStart, blockEnd token.
 	previous := place{label: "the start of the block", pos: blockStart}
 	for i, s := range list {
 		before, after := f.statementNotes(s)
+		f.oldReads = ""
 		switch {
 		case is[*ast.DeferStmt](s) && before != nil: // record the call when it runs
 			f.insert(s.End(), "; defer func() { "+f.emitNotes(before...)+"}()")
@@ -117,7 +118,7 @@ func (f *file) instrumentStatements(list []ast.Stmt, blockStart, blockEnd token.
 		if !isClause(s) {
 			f.addSitesAround(s, previous, firstPlace(list[i+1:], blockEnd))
 		}
-		f.insert(s.Pos(), f.emitNotes(before...))
+		f.insert(s.Pos(), f.emitNotes(before...)+f.oldReads)
 		previous = place{label: "the statement before", pos: s.Pos()}
 	}
 }

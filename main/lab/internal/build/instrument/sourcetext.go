@@ -19,11 +19,9 @@ type place struct {
 }
 
 // placeLiteral returns Go source for a stall.Place literal. The literal contains p's label, file
-// and line, and the source lines from p to end, truncated to maxRunes. If end is token.NoPos, it
-// quotes only the line of p.
-func (f *file) placeLiteral(p place, end token.Pos, maxRunes int) string {
+// and line, and code, truncated to maxRunes.
+func (f *file) placeLiteral(p place, code string, maxRunes int) string {
 	position := f.fset.Position(p.pos)
-	code := f.joinLines(p.pos, max(p.pos, end))
 	return fmt.Sprintf("labstall.Place{What: %q, File: %q, Line: %d, Code: %.*q}", p.label,
 		filepath.Base(position.Filename), position.Line, maxRunes, code)
 }

@@ -37,18 +37,25 @@ func (f *file) statementNotes(s ast.Stmt) (before, after []note) {
 		return before, append(after, writes...)
 	}
 	// In "if x := f(); cond", no statement can be inserted after the assignment, so the write is
-	// recorded before the if statement.
+	// recorded before the if statement, and without its value.
+	for i := range writes {
+		writes[i].values = pattern{}
+	}
 	return append(writes, before...), after
 }
 
 // isWorthRecording reports whether a statement with the given start note communicates, returns,
 // calls a function, or may panic.
 func isWorthRecording(start note, s ast.Stmt) bool {
-	if start.kind != statementNote || start.calls != nil || start.label == "close" {
+	if start.kind != statementNote || start.calls != nil || start.label == "close" ||
+		start.label == sleepLabel {
 		return true
 	}
 	return slices.ContainsFunc(immediateNodes(s), mayPanic)
 }
+
+// sleepLabel is the label of the note for a call of time.Sleep.
+const sleepLabel = "Sleep"
 
 // mayPanic reports whether n is one of the usual causes of a panic.
 func mayPanic(n ast.Node) bool {
@@ -118,7 +125,7 @@ func (f *file) canRecordEndOf(s ast.Stmt) bool {
 // describeReturn completes the start note of a return statement.
 func (f *file) describeReturn(n *note, s *ast.ReturnStmt) {
 	if n.kind == statementNote {
-		n.kind = returnNote
+		n.kind, n.values = returnNote, f.resultsPattern(s)
 	}
 	// Give accessors such as lastIndex a low priority, or they would appear in every report.
 	// Predicates are exempt because they affect control flow, and so are functions that return a
@@ -150,7 +157,7 @@ func (f *file) describeCall(n *note, call *ast.CallExpr) {
 			n.label = name
 		}
 		n.targets = varSet{nameKey(receiver)}
-	case isBuiltin && name == "close":
+	case isBuiltin && name == "close", name == sleepLabel && n.kind == statementNote:
 		n.label = name
 	case n.kind == statementNote && f.callHasSideEffect(call):
 		if n.label == "" {
@@ -223,6 +230,11 @@ func (f *file) describeSelect(n *note, s *ast.SelectStmt) {
 	}
 	if n.kind == signalNote {
 		n.targets = sendChannels
+	} else if sendChannels == nil { // The keyword alone does not say what is awaited.
+		n.code = "select {"
+		for _, clause := range s.Body.List {
+			n.code += " " + f.joinLines(clause.Pos(), clause.Pos())
+		}
 	}
 }
 

@@ -58,6 +58,7 @@ func (f *file) noteForWrite(w write, node ast.Node) note {
 		quoteEnd: f.quotableEnd(node),
 		reads:    f.readsOfWrite(w),
 		isMinor:  !w.readsOldValue && onlyCopies(w.value),
+		values:   f.targetPattern(w, node),
 	}
 	if n.label == "" {
 		n.label = rootName(w.target)
@@ -72,6 +73,7 @@ func (f *file) noteForWrite(w write, node ast.Node) note {
 		n.kind = writeNote
 		n.label = state.Name()
 		n.targets.add(f.stateKey(state))
+		n.hasOld = !f.hasEffectAfter(node.Pos(), node)
 	default:
 		n.targets.add(f.localKey(w.target))
 	}
