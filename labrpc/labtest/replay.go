@@ -70,7 +70,7 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 		suite:          s,
 		scenario:       sc.withDefaultLimit(),
 		seed:           c.Seed,
-		plan:           &c.Plan,
+		plan:           c.Planned(),
 		unwrittenParts: c.Without,
 		addedFaults:    c.Added,
 		reproOverride:  replayCommand(t.Name(), path),
@@ -210,7 +210,7 @@ func (r *runner) runWithTimeline(c *shrink.Case, traceDir string) (*story, *resu
 		timeline = r.newStory(c.Played)
 
 		replayer := *r
-		replayer.plan = &c.Plan
+		replayer.plan = c.Planned()
 		replayer.displaySink = timeline.addEvent
 		return replayer.runOnce(traceDir, timeline.addEvent)
 	})

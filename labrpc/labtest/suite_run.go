@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/seal"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/testnames"
 )
 
 // Run runs every scenario as a parallel subtest of t.
@@ -36,6 +37,9 @@ func (s *Suite) Run(t *testing.T) {
 		listDeclared(s) // The code under test could cut the list short.
 	}
 	for _, sc := range s.Scenarios {
+		if !testnames.Includes(t, sc.Name) {
+			continue
+		}
 		t.Run(sc.Name, func(t *testing.T) {
 			subtests = append(subtests, t)
 			s.beginTest(t)
@@ -43,7 +47,9 @@ func (s *Suite) Run(t *testing.T) {
 		})
 	}
 	for _, name := range s.omittedRaceScenarios {
-		t.Run(name, skipRaceScenario)
+		if testnames.Includes(t, name) {
+			t.Run(name, skipRaceScenario)
+		}
 	}
 }
 

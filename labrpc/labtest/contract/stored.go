@@ -11,7 +11,8 @@ const (
 	// VariedCaseVersion adds the header field "varied", which says that the scenario's setup, such
 	// as whether servers take snapshots, was drawn from the seed.
 	VariedCaseVersion = 2
-	// MethodCaseVersion is the newest version. It adds the field "method" of a fault.
+	// MethodCaseVersion is the newest version. It adds the field "method" of a fault, and the
+	// header field "whole".
 	MethodCaseVersion = 3
 )
 

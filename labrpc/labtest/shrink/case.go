@@ -24,6 +24,8 @@ type Case struct {
 	Digest          string // hash of the failing run's events; empty if unknown
 	Release         int    // library release that computed Digest; 0 if older than release 4
 	sim.Plan
+	// Whole means that the case is the seed's own run, with all its faults. It has no plan.
+	Whole bool
 
 	// Without lists the parts of the lab that were disabled with the flag -without.
 	Without []contract.Part
@@ -41,6 +43,14 @@ func (c *Case) Errorf(format string, args ...any) error {
 	return fmt.Errorf("line %d: %s", c.headerLine, fmt.Sprintf(format, args...))
 }
 
+// Planned returns the plan of the case's run, or nil if the case is whole.
+func (c *Case) Planned() *sim.Plan {
+	if c.Whole {
+		return nil
+	}
+	return &c.Plan
+}
+
 // Name returns "suite/scenario".
 func (c *Case) Name() string { return c.Suite + "/" + c.Scenario }
 
@@ -53,6 +63,8 @@ func (c *Case) Summary() contract.Message {
 	faults := formatFaultCount(len(c.Faults))
 	operations := formatOperationCount(len(c.Ops))
 	switch {
+	case c.Whole:
+		return contract.Say("the whole seed")
 	case c.Played:
 		return contract.Say("%s, %s", faults, operations)
 	case len(c.Faults) == 0 && len(c.Ops) == 0:

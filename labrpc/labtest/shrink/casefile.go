@@ -27,6 +27,7 @@ type header struct {
 	Test    string         `json:"test"`
 	Seed    int64          `json:"seed"`
 	Check   string         `json:"check"`             // name of the check that failed
+	Whole   bool           `json:"whole,omitempty"`   // whether the seed decides everything
 	Played  bool           `json:"played,omitempty"`  // whether the file lists all operations
 	Nodes   int            `json:"nodes,omitempty"`   // number of machines
 	Sizes   map[string]int `json:"sizes,omitempty"`   // size parameters of the scenario
@@ -110,6 +111,7 @@ func (c *Case) header() header {
 		Test:    c.Test,
 		Seed:    c.Seed,
 		Check:   c.Check,
+		Whole:   c.Whole,
 		Played:  c.Played,
 		Nodes:   c.Nodes,
 		Sizes:   c.Sizes,
@@ -119,7 +121,8 @@ func (c *Case) header() header {
 	if c.Varied {
 		h.Version = contract.VariedCaseVersion
 	}
-	if slices.ContainsFunc(c.Faults, func(f fault.Fault) bool { return f.Method != "" }) {
+	hasMethod := slices.ContainsFunc(c.Faults, func(f fault.Fault) bool { return f.Method != "" })
+	if hasMethod || c.Whole {
 		h.Version = contract.MethodCaseVersion
 	}
 	if c.Until > 0 {
@@ -246,6 +249,7 @@ func parseHeader(line []byte) (*Case, error) {
 		Seed:     h.Seed,
 		Check:    h.Check,
 		Digest:   h.Digest,
+		Whole:    h.Whole,
 		Plan:     plan,
 	}, nil
 }
@@ -259,6 +263,9 @@ func (h *header) plan() (sim.Plan, error) {
 		if size := h.Sizes[name]; size < 1 {
 			return sim.Plan{}, fmt.Errorf(`"sizes": %q must be at least 1, not %d`, name, size)
 		}
+	}
+	if h.Whole && (h.Played || h.Varied || h.Nodes > 0 || h.Sizes != nil || h.Until != "") {
+		return sim.Plan{}, errors.New(`a case that is "whole" takes its settings from its seed`)
 	}
 	if h.Played && h.Until == "" {
 		return sim.Plan{}, errors.New(`a case that is "played" needs "until": when it ends`)
@@ -294,6 +301,8 @@ func (c *Case) parseFaultOrOperation(line []byte) error {
 	switch {
 	case keys.Case != nil:
 		return errors.New("a file holds one case")
+	case c.Whole:
+		return errors.New(`a case that is "whole" has no further lines: its seed decides them`)
 	case keys.Op == nil:
 		var f fault.Fault
 		if err := json.Unmarshal(line, &f); err != nil {

@@ -35,6 +35,7 @@ type Names struct {
 // Selecting a test in n.OnlyLab is an error.
 func Main(m *testing.M, n Names) {
 	flag.Parse()
+	ofModule = n
 	if err := n.rewriteRunFlag(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
@@ -80,16 +81,22 @@ func (n Names) translate(pattern string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if n.Number != "" {
-		// Match the number before a part's letter or a group of letters: 3A, 3[AB] or 3(A|B).
-		labNumber := regexp.MustCompile(n.Number + `([A-D[(])`)
-		subtests = labNumber.ReplaceAllString(subtests, n.Was+"${1}")
-	}
+	subtests = n.withFormerNumber(subtests)
 
 	if hasSlash {
 		return parent + "/" + subtests, nil
 	}
 	return fmt.Sprintf("%s|^%s$/(%s)", pattern, n.Test, subtests), nil
+}
+
+// withFormerNumber gives a pattern the lab's number that the scenarios have.
+func (n Names) withFormerNumber(pattern string) string {
+	if n.Number == "" {
+		return pattern
+	}
+	// Match the number before a part's letter or a group of letters: 3A, 3[AB] or 3(A|B).
+	labNumber := regexp.MustCompile(n.Number + `([A-D[(])`)
+	return labNumber.ReplaceAllString(pattern, n.Was+"${1}")
 }
 
 var (

@@ -7,11 +7,13 @@ import (
 	"flag"
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"6.824/main/internal/goenv"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/explain/debugger"
 	"6.824/main/lab/internal/workspace"
 )
 
@@ -145,6 +147,10 @@ func (c *replayCommand) replayTestCase(ctx context.Context, saved caseFile,
 	}
 	// Replayed is empty if the test process exited without running the case.
 	if result.Replayed == "" {
+		if c.debug && outcome.ExitErr != nil && !strings.Contains(outcome.Output, saved.path) {
+			// The code has ended the process. Delve stops at a panic or a fatal error by itself.
+			return startDebugger(ctx, ws, binary, saved, debugger.Stop{})
+		}
 		return fmt.Errorf("replay: %w", saved.notRunError(outcome.Output))
 	}
 

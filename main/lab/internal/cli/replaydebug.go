@@ -18,23 +18,20 @@ import (
 
 // startDebugger implements "lab replay -debug". It runs the case a second time, under Delve, and
 // returns when the user quits Delve.
-func (r *replayReporter) startDebugger(ctx context.Context) error {
-	stop, err := findDebuggerStop(r.traceDir, r.options.stopAtEvent)
-	if err != nil {
-		return err
-	}
-	binary, err := preserveBinary(r.ws, r.binary)
+func startDebugger(ctx context.Context, ws *workspace.Workspace, binary testbin.Binary,
+	saved caseFile, stop debugger.Stop) error {
+	binary, err := preserveBinary(ws, binary)
 	if err != nil {
 		return err
 	}
 	session := debugger.Session{
 		Binary: binary,
-		Test:   r.savedCase.header.Test,
-		Case:   r.savedCase.path,
+		Test:   saved.header.Test,
+		Case:   saved.path,
 		Stop:   stop,
 	}
 
-	out := r.ws.Out
+	out := ws.Out
 	printDebuggerInstructions(out, session)
 	if out.Live {
 		// out is a terminal. Bypass its wrapper, because Delve supports line editing only if it

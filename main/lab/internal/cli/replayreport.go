@@ -53,7 +53,11 @@ func (r *replayReporter) report(ctx context.Context) error {
 	}
 
 	if r.options.debug {
-		if err := r.startDebugger(ctx); err != nil {
+		stop, err := findDebuggerStop(r.traceDir, r.options.stopAtEvent)
+		if err == nil {
+			err = startDebugger(ctx, r.ws, r.binary, r.savedCase, stop)
+		}
+		if err != nil {
 			return fmt.Errorf("replay: -debug: %w", err)
 		}
 	} else if truncated {

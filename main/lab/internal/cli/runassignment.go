@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"path"
@@ -14,6 +15,7 @@ import (
 	"6.824/main/lab/internal/explain/steps"
 	"6.824/main/lab/internal/learn/handout"
 	"6.824/main/lab/internal/learn/skeleton"
+	"6.824/main/lab/internal/run/lastrun"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
 	"6.824/main/lab/internal/workspace"
@@ -34,6 +36,18 @@ type assignment struct {
 // includes reports whether job belongs to the assignment's suite.
 func (a *assignment) includes(job runner.Job) bool {
 	return job.Binary.Path == a.suite.Binary.Path
+}
+
+// run runs the steps, beginning where the last run has left the learner.
+func (a *assignment) run(ctx context.Context, jobs []runner.Job,
+	opts runner.Options) ([]*runner.Tally, error) {
+	last := steps.Memory{Position: lastrun.Step(a.cacheKey()), FailedSeed: lastrun.FailedSeed}
+	return a.progress.Run(ctx, jobs, a.includes, last, opts)
+}
+
+// cacheKey returns a job that stands for the assignment in the cache of package lastrun.
+func (a *assignment) cacheKey() runner.Job {
+	return runner.Job{Binary: a.suite.Binary, Scenario: a.suite.Scenarios[0]}
 }
 
 // moduleLab returns the lab for which "lab new" created the module under test, or "" if the code
@@ -87,11 +101,16 @@ func (r *runCommand) planAssignmentSteps() {
 
 // formatNextStep returns the text that follows the verdict: the state of the steps, and the step
 // to work on next. It first marks the steps that have a relapse as failed. A relapse is a failure
-// from an earlier run that recurred when lab rechecked it.
+// from an earlier run that recurred when lab rechecked it. The next run begins at the step to work
+// on.
 func (r *runCommand) formatNextStep(verdict *report.Verdict) string {
 	progress := r.assignment.progress
 	for _, relapse := range r.changes.Relapses {
 		progress.MarkFailed(relapse.Tally)
+	}
+	if !verdict.Interrupted {
+		// Without the record, the next run only takes longer.
+		_ = lastrun.RecordStep(r.assignment.cacheKey(), progress.Position())
 	}
 
 	return report.Capture(r.out, func(out screen.Screen) {

@@ -74,6 +74,7 @@ func (r *runCommand) investigateFailures(ctx context.Context, shrinkBudget time.
 	for i, group := range investigated {
 		opts.NoHints = i > 0 && !r.verbose // Without -v, only the first report is printed.
 		r.explainer.Investigate(ctx, group[0], opts, r.out)
+		triage.EnsureCase(group[0], r.ws.Traces)
 	}
 
 	triage.Confirm(ctx, topGroups, jobs, r.out)

@@ -42,7 +42,7 @@ func (r *runCommand) reportResults(ctx context.Context) error {
 	})
 
 	note := r.shard.describe()
-	verdict.OtherOutput = r.subject.Announced + r.retryNotices + note + epilogue
+	verdict.OtherOutput = r.subject.Announced + r.earlyNotices + note + epilogue
 	printVerdictWithNote(r.out, verdict, note)
 	if !verdict.Failed() { // A failure ends the runs of its seed early.
 		if err := r.printSweep(seriesBySuite(r.tallies)); err != nil {

@@ -79,11 +79,11 @@ func (r *runCommand) runJobs(ctx context.Context, status *seedProgress,
 			notice := r.out.Say("first %s/%s seed=%d, which failed last time",
 				job.Scenario.Suite, job.Scenario.Name, job.FirstSeed)
 			meter.Say("%s", notice)
-			r.retryNotices += notice + "\n"
+			r.earlyNotices += notice + "\n"
 		}
 		r.tallies, err = search.Run(ctx, r.shard.jobs, opts)
 	case r.assignment != nil:
-		r.tallies, err = r.assignment.progress.Run(ctx, r.shard.jobs, r.assignment.includes, opts)
+		r.tallies, err = r.assignment.run(ctx, r.shard.jobs, opts)
 	default:
 		r.tallies, err = runner.Run(ctx, r.shard.jobs, opts)
 	}
@@ -169,7 +169,7 @@ func (r *runCommand) canLimitRaceDetector() bool {
 
 // newFailureAnnouncer returns a function that tells the user of a failure while the seeds still
 // run. The progress line names the first failure. With -v, a line is also printed for each check
-// that fails.
+// that fails. A learner always gets the first of these lines.
 func (r *runCommand) newFailureAnnouncer(ctx context.Context, status *seedProgress,
 	meter *progress.Meter) func(runner.Job, runner.Failure) {
 	announced := map[string]bool{}
@@ -184,8 +184,10 @@ func (r *runCommand) newFailureAnnouncer(ctx context.Context, status *seedProgre
 		if len(announced) == 1 {
 			status.setFirstFailure(cmp.Or(failure.Headline, job.Scenario.Name))
 		}
-		if r.verbose {
-			meter.Say("%s", report.Announcement(r.out, job, &failure))
+		if r.verbose || r.assignment != nil && len(announced) == 1 {
+			notice := report.Announcement(r.out, job, &failure)
+			meter.Say("%s", notice)
+			r.earlyNotices += notice + "\n"
 		}
 	}
 }

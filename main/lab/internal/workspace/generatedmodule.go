@@ -3,6 +3,8 @@ package workspace
 import (
 	"context"
 	"errors"
+	"fmt"
+	"regexp"
 	"strings"
 
 	"6.824/main/lab/internal/build/course"
@@ -105,9 +107,18 @@ const apiMismatchAdvice = `
 lab_test.go is written by lab, and calls the code as the course's tests do. Give the function above
 the course's parameters and results, or see "Code of another shape" in main/docs/your-code.md.`
 
+// undefinedInTest captures the package and the name of something that the generated test lacks.
+var undefinedInTest = regexp.MustCompile(`lab_test\.go:[\d:]+ undefined: (\w+)\.(\w+)`)
+
+const missingNameAdvice = `
+The course's tests need the name %s in package %s. If you have renamed it, give it
+that name again, or see "Code of another shape" in main/docs/your-code.md.`
+
 // appendAdvice adds likely causes of a failed build to the compiler's output in err.
 func appendAdvice(err *gotool.BuildError, repo *course.Repo) {
-	if isInGeneratedTest(err) {
+	if missing := undefinedInTest.FindStringSubmatch(err.Output); missing != nil {
+		err.Output += fmt.Sprintf(missingNameAdvice, missing[2], missing[1])
+	} else if isInGeneratedTest(err) {
 		err.Output += apiMismatchAdvice
 	}
 	if warning := repo.ModifiedLabrpcWarning(); warning != "" {

@@ -10,17 +10,9 @@ import (
 
 // describeOtherFailures returns a line for each kind of failure that the report on the first
 // failure does not mention. Each group holds the failures that have one cause.
-//
-// A line names the test, and names a place in the code only for a crash or a data race. For other
-// failures, the first quoted line is where the bug became visible, which is often correct code.
-func describeOtherFailures(out screen.Screen, groups []runner.Group) []string {
-	describe := func(f runner.FailedSeed) string {
-		hasCertainPlace := f.PanickedOrDied() || f.Class == runner.Race
-		if hasCertainPlace && f.Location != "" {
-			return out.Say("%s (%s)", headline(out, f.Failure), f.Location)
-		}
-		return headline(out, f.Failure)
-	}
+// The first lines, whose number is causes, are about the further groups, and say where to look.
+func describeOtherFailures(out screen.Screen, groups []runner.Group) (lines []string, causes int) {
+	describe := func(f runner.FailedSeed) string { return headline(out, f.Failure) }
 	describeSecond := func(check string) string {
 		return out.Say("later in a run, this check fails: %s", out.Words.Of(check))
 	}
@@ -31,7 +23,17 @@ func describeOtherFailures(out screen.Screen, groups []runner.Group) []string {
 		isListed[describeSecond(second.Check)] = true
 	}
 
-	var lines []string
+	for _, group := range groups[1:] {
+		f := group[0]
+		line := out.Say("%s: %s", f.Tally.Job.Scenario.Name, describe(f))
+		if f.Location != "" {
+			line = out.Say("%s (%s)", line, f.Location)
+		}
+		isListed[describe(f)] = true
+		lines = append(lines, line)
+	}
+	causes = len(lines)
+
 	list := func(f runner.FailedSeed, description string) {
 		if !isListed[description] {
 			isListed[description] = true
@@ -46,7 +48,7 @@ func describeOtherFailures(out screen.Screen, groups []runner.Group) []string {
 			list(f, describeSecond(f.Symptom().SecondCheck))
 		}
 	}
-	return lines
+	return lines, causes
 }
 
 // formatOtherFailures formats the field "also" with the first count lines, and the number of the

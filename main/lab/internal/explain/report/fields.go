@@ -11,12 +11,13 @@ import (
 
 // Labels of the fields that lab adds to the failure report of a test binary.
 const (
-	alsoField     contract.Label = "also" // other failures of the run
-	moreField     contract.Label = "more" // where to find what a short verdict leaves out
-	harmField     contract.Label = "harm" // what the bug could do to a user of the system
-	logField      contract.Label = "log"  // where to find the log output of the code under test
-	raftField     contract.Label = "Raft" // whether a service's underlying Raft passes its tests
-	evidenceField contract.Label = "seen" // evidence that lab found in the trace
+	alsoField     contract.Label = "also"  // other failures of the run
+	moreField     contract.Label = "more"  // where to find what a short verdict leaves out
+	harmField     contract.Label = "harm"  // what the bug could do to a user of the system
+	logField      contract.Label = "log"   // where to find the log output of the code under test
+	debugField    contract.Label = "debug" // the command that opens a debugger
+	raftField     contract.Label = "Raft"  // whether a service's underlying Raft passes its tests
+	evidenceField contract.Label = "seen"  // evidence that lab found in the trace
 )
 
 // reportFields returns the fields of a failure's report, including the fields that package triage
@@ -43,7 +44,8 @@ func reportFields(out screen.Screen, f *runner.Failure) []contract.Field {
 	commandIndex := slices.IndexFunc(report.More, hasLabel(contract.AgainField))
 	pageIndex := slices.IndexFunc(report.More, hasLabel(contract.PageField))
 	logIndex := max(commandIndex, pageIndex) + 1
-	report.More = slices.Insert(report.More, logIndex, contract.NewField(logField, f.LogNote))
+	report.More = slices.Insert(report.More, logIndex, contract.NewField(logField, f.LogNote),
+		contract.NewField(debugField, contract.Verbatim(f.DebugCommand)))
 
 	fields := report.Fields(out.Words)
 	for i, field := range fields {
@@ -97,7 +99,8 @@ func commandField(out screen.Screen, field contract.Field) contract.Field {
 
 // isReproCommand reports whether field holds a command that reproduces the failure.
 func isReproCommand(field contract.Field) bool {
-	return field.Label == contract.AgainField || field.Label == contract.WholeField
+	return field.Label == contract.AgainField || field.Label == contract.WholeField ||
+		field.Label == debugField
 }
 
 // hasLabel returns a predicate that matches the fields with the given label.

@@ -23,7 +23,7 @@ func (v *Verdict) printShort(out screen.Screen) {
 
 // printFirstFailure prints a brief report on the failure to fix first, and names the others.
 func (v *Verdict) printFirstFailure(out screen.Screen, maxRows int) {
-	const maxOtherFailures = 3
+	const maxOtherFailures = 5
 
 	groups := v.failureGroups()
 	if len(groups) == 0 {
@@ -33,13 +33,14 @@ func (v *Verdict) printFirstFailure(out screen.Screen, maxRows int) {
 	title := wrapParagraph(out, failureTitle(out, first)) + "\n"
 	maxRows -= CountRows(out, title+Warnings(out, first.Failure))
 
-	// The other failures get at most half of the rows that the needed lines leave.
+	// Further causes get their lines in any case. With them, the other failures get at most half
+	// of the rows that the needed lines leave.
 	spare := spareRows(out, first.Failure, maxRows)
-	descriptions := describeOtherFailures(out, groups)
+	descriptions, causes := describeOtherFailures(out, groups)
 	var others string
 	for count := maxOtherFailures; count > 0; count-- {
 		others = formatOtherFailures(out, descriptions, count)
-		if CountRows(out, others) <= spare/2 {
+		if count <= causes || CountRows(out, others) <= spare/2 {
 			break
 		}
 	}

@@ -13,8 +13,8 @@ import (
 // overview lists the steps by their state, with a line for each state. For example:
 //
 //	Green: 3A (step 1)
-//	Red: 3A (step 2), 3B
-//	Still to come: 3A (step 3), 3C
+//	Red: 3A (step 2)
+//	Still to come: 3A (step 3), 3B
 //
 // It returns the lines about the steps that have run, and the line about the others.
 func (p *Progress) overview(out screen.Screen) (tested, toCome []string) {
@@ -27,6 +27,7 @@ func (p *Progress) overview(out screen.Screen) (tested, toCome []string) {
 	}
 	tested = slices.Concat(
 		describe(out.Paint(screen.Good, out.Say("Green")), passed),
+		describe(out.Say("Green last time"), passedBefore),
 		describe(out.Paint(screen.Bad, out.Say("Red")), failed),
 		describe(out.Say("Could not be tested"), inconclusive),
 	)

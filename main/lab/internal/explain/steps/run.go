@@ -40,51 +40,64 @@ func (s *step) needsJob(job runner.Job) bool {
 	return s.includes(job.Scenario) && slices.Equal(job.Binary.DisabledFeatures, s.laterFeatures)
 }
 
-// Run runs the jobs of [Progress.Plan] step by step, and sets the state of each step. When a step
-// fails or is not implemented, Run skips the rest of that part, and all later parts that the
-// learner has not started. Jobs that belong to no step run last, unless a step has failed.
-//
-// The returned tallies end with the first failed step, so that the learner is not shown the
-// failures of later steps.
+// Memory is what the previous run has left behind.
+type Memory struct {
+	Position   int                    // its [Progress.Position]
+	FailedSeed func(runner.Job) int64 // a seed that failed in it, or 0
+}
+
+// Position returns the number of steps that come before the one to work on.
+func (p *Progress) Position() int {
+	if next := p.nextStep(); next != nil {
+		return slices.Index(p.steps, next)
+	}
+	return len(p.steps)
+}
+
+// Run runs the jobs of [Progress.Plan] step by step, and sets the state of each step. It begins
+// with the step that the learner is working on, goes on with the earlier ones and then the later
+// ones, and ends with the first step that fails. When a step is not implemented, Run skips the
+// rest of that part, and all later parts that the learner has not started. Jobs that belong to no
+// step run last.
 func (p *Progress) Run(ctx context.Context, plan []runner.Job, inAssignment func(runner.Job) bool,
-	opts runner.Options) ([]*runner.Tally, error) {
-	r := &planRunner{progress: p, plan: plan, opts: opts, results: map[int]*runner.Tally{}}
+	last Memory, opts runner.Options) ([]*runner.Tally, error) {
+	r := &planRunner{progress: p, plan: slices.Clone(plan), inAssignment: inAssignment,
+		opts: opts, results: map[int]*runner.Tally{}}
+	position := min(max(last.Position, 0), len(p.steps))
+	if i := slices.IndexFunc(p.steps[:position], (*step).needsUnimplementedFeature); i >= 0 {
+		position = i // The learner has taken a feature out again.
+	}
+	for _, s := range p.steps[:position] {
+		s.state = passedBefore
+	}
+
+	if position == len(p.steps) || !p.steps[position].needsUnimplementedFeature() {
+		if err := r.resume(ctx, position, last); err != nil || p.hasFailed() {
+			return r.tallies, err
+		}
+	}
 
 	var blockedPart *skeleton.Part // the latest part whose remaining steps are skipped
 	for i, s := range p.steps {
 		if blockedPart != nil && (s.part == blockedPart || !p.isStarted(s.part)) {
+			s.state = notRun
 			continue
 		}
 		if s.needsUnimplementedFeature() {
 			s.state = unimplemented
-			blockedPart = s.part
-			continue
-		}
-
-		tallies, err := r.run(ctx, func(job runner.Job) bool {
-			return inAssignment(job) && s.needsJob(job)
-		})
-		s.tallies = tallies
-		s.state = p.evaluateStep(i, tallies)
-
-		// Stop after a hang. Detecting one takes a long timeout, which each later part would hit
-		// again.
-		if err != nil || slices.ContainsFunc(tallies, hasFrozenSeed) {
-			return r.reportedTallies, err
+		} else if err := r.runStep(ctx, i); err != nil || p.hasFailed() {
+			return r.tallies, err
 		}
 		if s.state != passed && s.state != inconclusive {
 			blockedPart = s.part
 		}
-	}
-	if p.firstStepIn(failed) != nil {
-		return r.reportedTallies, nil
 	}
 
 	// Run the remaining jobs. If steps were skipped, run only the learner's additional suites.
 	_, err := r.run(ctx, func(job runner.Job) bool {
 		return blockedPart == nil || !inAssignment(job)
 	})
-	return r.reportedTallies, err
+	return r.tallies, err
 }
 
 // isStarted reports whether part introduces a feature that the learner has implemented. It returns
@@ -102,20 +115,81 @@ func (p *Progress) isStarted(part *skeleton.Part) bool {
 	return false
 }
 
-// hasFrozenSeed reports whether virtual time stopped advancing in one of the tally's seeds.
-func hasFrozenSeed(tally *runner.Tally) bool {
-	return tally != nil && slices.ContainsFunc(tally.Failures(), (*runner.Failure).Frozen)
-}
-
 // A planRunner runs selected jobs of a plan. It runs each job at most once, even if several steps
 // need the job.
 type planRunner struct {
-	progress *Progress
-	plan     []runner.Job
-	opts     runner.Options
+	progress     *Progress
+	plan         []runner.Job
+	inAssignment func(runner.Job) bool
+	opts         runner.Options
 
-	results         map[int]*runner.Tally // results of finished jobs, keyed by index in plan
-	reportedTallies []*runner.Tally       // results up to and including the first failed step
+	results map[int]*runner.Tally // results of finished jobs, keyed by index in plan
+	tallies []*runner.Tally       // the same, in the order in which they ran
+}
+
+// resume runs what is most likely to fail: the seeds that last failed in the step at position, and
+// then that step. If all steps were green, an edit may have broken any of them, so it runs one
+// seed of each scenario.
+func (r *planRunner) resume(ctx context.Context, position int, last Memory) error {
+	p := r.progress
+	if position < len(p.steps) {
+		err := r.trySeeds(ctx, p.steps[position], last.FailedSeed)
+		if err != nil || p.hasFailed() {
+			return err
+		}
+		return r.runStep(ctx, position)
+	}
+	if r.opts.RaceFirstSeedOnly {
+		return nil // These seeds are the slow ones, and would run twice.
+	}
+	for _, s := range p.steps {
+		err := r.trySeeds(ctx, s, func(job runner.Job) int64 { return job.FirstSeed })
+		if err != nil || p.hasFailed() {
+			return err
+		}
+	}
+	return nil
+}
+
+// trySeeds runs one seed of each job of s for which seedOf is not 0. At the first failure it
+// stops, and marks s as failed. A seed that passes does not run again.
+func (r *planRunner) trySeeds(ctx context.Context, s *step, seedOf func(runner.Job) int64) error {
+	singleSeeds := slices.Clone(r.plan)
+	var indices []int
+	for i, job := range r.plan {
+		if r.inAssignment(job) && s.needsJob(job) && job.PriorResults == nil && seedOf(job) > 0 {
+			singleSeeds[i].FirstSeed, singleSeeds[i].Seeds = seedOf(job), 1
+			indices = append(indices, i)
+		}
+	}
+
+	opts := r.opts
+	opts.FailFast = true
+	opts.Record = func(i int, batch runner.BatchResult) error {
+		job := &r.plan[i]
+		offset := batch.FirstSeed - job.FirstSeed
+		// With -race, a job's first seed decides which build its other seeds get.
+		if 0 <= offset && offset < int64(job.Seeds) && !opts.RaceFirstSeedOnly {
+			job.PriorResults = []runner.BatchResult{batch}
+		}
+		return nil
+	}
+	tallies, err := runSubset(ctx, singleSeeds, indices, opts)
+	if runner.AnyFailed(tallies) {
+		r.tallies = slices.DeleteFunc(tallies,
+			func(tally *runner.Tally) bool { return tally.Done == 0 })
+		s.state, s.tallies = failed, r.tallies
+	}
+	return err
+}
+
+// runStep runs the step at index, and sets its state.
+func (r *planRunner) runStep(ctx context.Context, index int) (err error) {
+	s := r.progress.steps[index]
+	s.tallies, err = r.run(ctx,
+		func(job runner.Job) bool { return r.inAssignment(job) && s.needsJob(job) })
+	s.state = r.progress.evaluateStep(index, s.tallies)
+	return err
 }
 
 // run returns the results of the selected jobs. It first runs the ones that have not run yet.
@@ -128,24 +202,14 @@ func (r *planRunner) run(ctx context.Context,
 		}
 	}
 
-	// After the first failed step, it only matters whether a step passes, not how it fails.
-	afterFailure := r.progress.firstStepIn(failed) != nil
-	opts := r.opts
-	if afterFailure {
-		opts.FailFast = true
-		opts.Notify = nil
-	}
-
-	tallies, err := runSubset(ctx, r.plan, pending, opts)
+	tallies, err := runSubset(ctx, r.plan, pending, r.opts)
 	if err == nil {
-		err = runner.RetryUnchecked(ctx, tallies, opts)
+		err = runner.RetryUnchecked(ctx, tallies, r.opts)
 	}
 	for i, tally := range tallies {
 		r.results[pending[i]] = tally
 	}
-	if !afterFailure {
-		r.reportedTallies = append(r.reportedTallies, tallies...)
-	}
+	r.tallies = append(r.tallies, tallies...)
 
 	var selected []*runner.Tally
 	for i, job := range r.plan {

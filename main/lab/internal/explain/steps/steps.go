@@ -23,6 +23,7 @@ type state int
 const (
 	notRun        state = iota // the step's tests have not run to the end
 	passed                     // every test passed all of its seeds
+	passedBefore               // it was green in an earlier run, and has not run again
 	failed                     // a test failed
 	unimplemented              // a test needs a feature that the learner has not written yet
 	inconclusive               // no test failed, but the tests could not exercise the code
@@ -143,12 +144,14 @@ func (p *Progress) Finished() bool { return p.nextStep() == nil }
 // HasInconclusiveStep reports whether the run reached a step that it could not test.
 func (p *Progress) HasInconclusiveStep() bool { return p.firstStepIn(inconclusive) != nil }
 
+func (p *Progress) hasFailed() bool { return p.firstStepIn(failed) != nil }
+
 // nextStep returns the step that the learner should work on, or nil if all steps have passed.
 func (p *Progress) nextStep() *step {
 	if s := p.firstStepIn(failed); s != nil {
 		return s
 	}
-	if s := p.firstStepIn(notRun, unimplemented); s != nil {
+	if s := p.firstStepIn(notRun, unimplemented, passedBefore); s != nil {
 		return s
 	}
 	return p.firstStepIn(inconclusive)

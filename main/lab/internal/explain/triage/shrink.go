@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/shell"
+	cases "6.824/labrpc/labtest/shrink"
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
@@ -99,4 +101,20 @@ func runShrinkProcess(ctx context.Context, f runner.FailedSeed,
 		return result, false
 	}
 	return result, result.Shrunk != nil || result.Check == f.Check
+}
+
+// EnsureCase saves the whole seed of a failure as a case in dir, unless the failure has a shrunk
+// one. The debugger starts from a case.
+func EnsureCase(f runner.FailedSeed, dir string) {
+	job := f.Tally.Job
+	if f.Shrunk != nil || job.Scenario.Races { // The seed of a data race does not repeat it.
+		return
+	}
+	file, err := job.Binary.SaveWhole(dir, job.Scenario,
+		cases.Case{Seed: f.Seed, Check: f.FirstCheck(), Digest: f.Digest})
+	if err != nil {
+		f.MissingNote = contract.Say("the case could not be saved: %v", err)
+		return
+	}
+	f.DebugCommand = "lab replay " + shell.Quote(file) + " -debug" + job.Binary.ReplayArgs()
 }

@@ -25,6 +25,9 @@ func RecordSeeds(tallies []*runner.Tally) error {
 	return nil
 }
 
+// FailedSeed returns the seed of job's scenario that failed when it last ran, or 0.
+func FailedSeed(job runner.Job) int64 { return loadSeedRecord(job).FailedSeed }
+
 // coversSeed reports whether tally ran a complete range of seeds that includes seed. It is false
 // if all those seeds were vacuous, that is, passed without reaching the situation to be tested.
 func coversSeed(tally *runner.Tally, seed int64) bool {

@@ -51,6 +51,7 @@ type Failure struct {
 // be zero.
 type Diagnosis struct {
 	Shrunk       *contract.Shrunk // minimized form of the failure
+	DebugCommand string           // command that debugs a failure that has no minimized form
 	Page         string           // path of an HTML page that visualizes the run
 	LogNote      contract.Message // where to find the code's log output
 	ReproWarning contract.Message // warning that the failure may not be reproducible

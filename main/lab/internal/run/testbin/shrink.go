@@ -3,6 +3,7 @@ package testbin
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"os"
 	"path"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/shrink"
 	"6.824/main/lab/internal/build/here"
 )
 
@@ -47,6 +49,32 @@ func (b Binary) Shrink(
 		return result, nil
 	}
 	return result, prependLines(result.Shrunk.File, b.caseComments()...)
+}
+
+// SaveWhole writes a case that is nothing but a seed of a scenario, for a failure that has not
+// been shrunk, and returns its path. c holds the seed, the check and the digest.
+func (b Binary) SaveWhole(dir string, scenario Scenario, c shrink.Case) (string, error) {
+	c.Suite, c.Scenario, c.Test = scenario.Suite, path.Base(scenario.Test), scenario.Test
+	c.Whole, c.Release, c.Without = true, contract.Release, b.DisabledFeatures
+	c.Package = "./" + c.Suite
+	relative, err := filepath.Rel(b.ModuleDir, b.Dir)
+	if err == nil && filepath.IsLocal(relative) {
+		c.Package = "./" + filepath.ToSlash(relative)
+	}
+	if b.ExtraFaults != "" {
+		if err := c.Added.Set(b.ExtraFaults); err != nil {
+			return "", err
+		}
+	}
+
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return "", err
+	}
+	file := filepath.Join(dir, fmt.Sprintf("%s-%d-whole.case", c.Scenario, c.Seed))
+	if err := c.Save(file); err != nil {
+		return "", err
+	}
+	return file, prependLines(file, b.caseComments()...)
 }
 
 // isRegularFileIn reports whether file lies below dir and is a regular file, not a link.
