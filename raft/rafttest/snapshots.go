@@ -55,6 +55,10 @@ func snapshots() []scenario {
 			Doc:   "a server that restarts with a snapshot keeps it when it saves",
 			Paper: "§7", Course: true, Setup: setup{Snapshots: true, UnreliableSince2025: true},
 			Run: restartTwice,
+		}, {
+			Name: "TestConflictAfterSnapshot2D", Parts: aboutSnapshots,
+			Doc:   "a follower's entries conflict with the leader's right behind their snapshots",
+			Paper: "§5.3, §7", Setup: setup{Snapshots: true}, Run: conflictAfterSnapshot,
 		},
 	}
 }
@@ -164,4 +168,35 @@ func restartTwice(c *Cluster) {
 		c.Reboot(c.All()...)
 		c.One(c.command(), c.N, true)
 	}
+}
+
+// conflictAfterSnapshot makes both sides search for a conflicting term up to the start of their
+// logs. The follower's search ends there if its stray entries have the term of its snapshot, and
+// the leader's if they have a term that the leader has never seen.
+func conflictAfterSnapshot(c *Cluster) {
+	const rounds, strayEntries, newEntries = 4, 6, 2
+	c.AtLeast(countSnapshotsTaken, rounds)
+	for round := range rounds {
+		for c.One(c.command(), c.N, true)%SnapshotInterval != round/2 {
+			// so that the snapshots end at most one entry before the conflict
+		}
+		if round%2 == 1 {
+			old := c.Leader()
+			c.Disconnect(old)
+			c.Leader()
+			c.Connect(old)
+		}
+		stray := c.Leader()
+		c.Disconnect(stray)
+		c.flood(stray, strayEntries)
+		c.agreeOften(newEntries, c.N-1)
+
+		// Only a new leader begins at the end of its log, where the follower has another term.
+		second := c.Leader()
+		c.Disconnect(second)
+		c.Connect(stray)
+		c.One(c.command(), c.N-1, true)
+		c.Connect(second)
+	}
+	c.One(c.command(), c.N, true)
 }

@@ -9,6 +9,7 @@ import (
 	"6.5840/shardkv1/shardtest"
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
+
 	"6.824/labrpc/labtest"
 )
 
@@ -68,6 +69,7 @@ func TestRivals(t *testing.T)               { suite.Test(t) }
 func TestGroupGone(t *testing.T)            { suite.Test(t) }
 func TestBusyShards(t *testing.T)           { suite.Test(t) }
 func TestRetriesMove(t *testing.T)          { suite.Test(t) }
+func TestLastCommands(t *testing.T)         { suite.Test(t) }
 func TestGroupsRestart(t *testing.T)        { suite.Test(t) }
 func TestRestartFrozen(t *testing.T)        { suite.Test(t) }
 func TestCopyLeft(t *testing.T)             { suite.Test(t) }

@@ -11,6 +11,7 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rafttest/names"
 )
 
@@ -34,6 +35,8 @@ type owners struct {
 	told    map[[2]string]bool // see tellOnce
 	shown   holders
 	moves   map[move]bool // the installs that a group has confirmed
+	// restored has the servers that may have taken their state from a snapshot.
+	restored map[string]bool
 
 	service atomic.Pointer[string] // what clients call the groups' servers; nil until one does
 }
@@ -68,9 +71,18 @@ type request struct {
 
 func watchOwners(w *sim.World) *owners {
 	o := &owners{w: w, shards: map[holding]*tenure{}, calls: map[call]request{},
-		first: map[uint64]tenure{}, told: map[[2]string]bool{}, moves: map[move]bool{}}
+		first: map[uint64]tenure{}, told: map[[2]string]bool{}, moves: map[move]bool{},
+		restored: map[string]bool{}}
+	w.OnEvent(func(e sim.Event) {
+		if e.Kind == trace.KindRestart {
+			o.restored[e.Node] = true
+		}
+	})
 	w.DeclareFigure("moved shards", func() (int, bool) { return len(o.moves), !o.unknown })
 	w.OnMessage(func(e *labrpc.Event) {
+		if names.IsRaftMethod(e.Method) && strings.Contains(e.Method, "Snapshot") {
+			o.restored[e.To] = true
+		}
 		hasBody := e.Kind == labrpc.Sent || e.Kind == labrpc.Replied
 		entersGroup := group(e.To) != 0 && group(e.From) != group(e.To)
 		if !hasBody || !entersGroup || names.IsRaftMethod(e.Method) {
@@ -191,8 +203,12 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 	case "Put":
 		o.w.Count(contract.ShardOwners.Checked)
 		if gone > t.installed && !o.unknown {
+			finding := contract.FactServedWithoutShard.Name
+			if o.restored[e.To] {
+				finding = "" // The server may have asked rightly, in a state that was wrong.
+			}
 			o.w.FailWith(oneGroupServesShard, sim.Breach{Server: e.To,
-				Method: e.Method, Finding: contract.FactServedWithoutShard.Name,
+				Method: e.Method, Finding: finding,
 				What: contract.Say("%s answered %s of %.40q with OK. But its group had %s for "+
 					"configuration %d before, and has not been given that shard since.",
 					e.To, e.Method, q.key, contract.Say(lost, q.shard), gone)})
