@@ -84,7 +84,7 @@ func describeTwin(good step, failing, twin []step) contract.Message {
 	if names == nil {
 		return contract.Say("when it went well: %s", values)
 	}
-	return contract.Say("when it went well: %s, and then %s was set", values,
+	return contract.Say("when it went well: %s, and then it set %s", values,
 		strings.Join(names, ", "))
 }
 
@@ -173,6 +173,28 @@ func (j *journal) wakerOfTwin(wait step) step {
 	return step{}
 }
 
+// abandonedSend returns a finding for the receiver that has left a send behind: other sends on
+// that line were taken, but for this one the receiver had already ended its wait in another way.
+func (q *quoter) abandonedSend() finding {
+	for _, send := range q.finalSteps {
+		if !send.isWait() || !send.isChannelSend() || q.At-send.At < stuckThreshold ||
+			q.isAbandonedReply(send) {
+			continue
+		}
+		wait := first(q.between(0, send.index),
+			func(s step) bool { return s.Channel == send.Channel && s.Task != send.Task })
+		resume := first(q.after(wait), step.isResume)
+		isLeft := !wait.isChannelSend() && resume.exists() && !resume.AfterCrash &&
+			!q.matchingSend(resume).exists()
+		if isLeft && send.Channel != 0 {
+			return finding{step: resume, heading: contract.Say(
+				"%s stopped waiting here, so nobody receives what %s:%d sends",
+				resume.node(), send.File, send.Line)}.brief()
+		}
+	}
+	return finding{}
+}
+
 // whereItIs returns a finding for the last step of a goroutine, with the calls that led there.
 func (j *journal) whereItIs(last step, heading contract.Message) finding {
 	f := finding{step: last, heading: heading}
@@ -185,7 +207,7 @@ func (j *journal) addCallers(f *finding) {
 	const deepest = 16
 	var sites []step
 	for site := range j.callers(f.step) {
-		if site.Task != f.Task || len(sites) == deepest {
+		if site.Task != f.Task || site.Op != f.Op || len(sites) == deepest {
 			break
 		}
 		sites = append(sites, site)

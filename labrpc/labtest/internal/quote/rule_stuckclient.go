@@ -47,6 +47,9 @@ func (q *quoter) quoteStuckClient() {
 	last := chain[len(chain)-1]
 	c := q.furthestTry(last)
 	findings := append(q.explainUnservedCall(c), q.retryLoop(last, c))
+	if !c.handler.exists() || q.isHanging(c) {
+		findings = append(findings, q.abandonedSend())
+	}
 	if len(chain) > 1 { // add the refusal that the previous waiter gets
 		findings = append(findings, q.explainRefusal(q.furthestTry(chain[len(chain)-2])))
 	}

@@ -38,7 +38,11 @@ func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 	} else if j.seeksSkippedWrites {
 		skipped := j.lastSkippedWrite(read, field)
 		if skipped.index > write.index && skipped.skipsWrite() && !skipped.sameFunc(read) {
-			deps = append(deps, dep{step: skipped, distance: executionDistance})
+			d := dep{step: skipped, distance: executionDistance}
+			if write.InBoot { // Nothing else has happened to the field since the restart.
+				d.distance, d.pinned = fieldDistance, true
+			}
+			deps = append(deps, d)
 		}
 	}
 	return deps

@@ -105,14 +105,15 @@ func isInGeneratedTest(err *gotool.BuildError) bool {
 
 const apiMismatchAdvice = `
 lab_test.go is written by lab, and calls the code as the course's tests do. Give the function above
-the course's parameters and results, or see "Code of another shape" in main/docs/your-code.md.`
+the course's parameters and results, or see main/docs/reference/other-apis.md.`
 
-// undefinedInTest captures the package and the name of something that the generated test lacks.
-var undefinedInTest = regexp.MustCompile(`lab_test\.go:[\d:]+ undefined: (\w+)\.(\w+)`)
+// undefinedInTest captures the package and the name of a function that the generated test lacks.
+var undefinedInTest = regexp.MustCompile(
+	`lab_test\.go:[\d:]+ (?:undefined: )?(\w+)\.(\w+)(?:\n|$| \(type\) is not an expression)`)
 
 const missingNameAdvice = `
-The course's tests need the name %s in package %s. If you have renamed it, give it
-that name again, or see "Code of another shape" in main/docs/your-code.md.`
+The course's tests call a function %s in package %s. If you have renamed it, give it
+that name again, or see main/docs/reference/other-apis.md.`
 
 // appendAdvice adds likely causes of a failed build to the compiler's output in err.
 func appendAdvice(err *gotool.BuildError, repo *course.Repo) {

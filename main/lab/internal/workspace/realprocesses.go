@@ -192,6 +192,9 @@ func (ws *Workspace) buildProcesses(ctx context.Context, repo *course.Repo, modu
 	tool := ws.Tool.InGeneratedModule(moduleDir)
 	opt := gotool.BuildOptions{Race: race, UseCache: !ws.bypassCache}
 	if err := tool.BuildTest(ctx, test.ImportPath, binaryPath, opt); err != nil {
+		if compileErr, ok := errors.AsType[*gotool.BuildError](err); ok {
+			appendAdvice(compileErr, repo)
+		}
 		return nil, err
 	}
 	return &BuiltSuite{

@@ -27,7 +27,7 @@ func checkRaftAPI(dir string, files []*ast.File, usesLabrpc bool) contract.Messa
 	}
 	return contract.Say("the Raft in %s has another API than MIT's course: %s.\n"+
 		"The tests call Make(peers, me, persister, applyCh). Add such a function, or see\n"+
-		`"Code of another shape" in main/docs/your-code.md.`, dir, problem)
+		"main/docs/reference/other-apis.md.", dir, problem)
 }
 
 // checkMake returns what is wrong with the package's Make, or the zero message. It accepts a Make

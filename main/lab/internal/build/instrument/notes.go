@@ -60,8 +60,8 @@ const (
 	resumeNote    noteKind = "resume" // the end of a wait or an RPC
 )
 
-// funcValue is the name that notes use for a function literal, and for the callee of a call through
-// a variable or a field.
+// funcValue is the name that notes use for a function literal, and for the callee of a call
+// through a variable or a field.
 const funcValue = "func"
 
 // addNote adds a note to the file's table, and returns an expression for its address.
@@ -99,8 +99,8 @@ func (f *file) wrapOperands(n note, address string) {
 
 func (f *file) recordsValues(n note) bool { return f.detail == Values && n.values.operands != nil }
 
-// emitNotes adds notes to the file's table, and returns the statements that record their execution.
-// Each statement ends in "; ". Those that must precede a write are added to f.oldReads.
+// emitNotes adds notes to the file's table, and returns the statements that record their
+// execution. Each statement ends in "; ". Those that must precede a write are added to f.oldReads.
 func (f *file) emitNotes(notes ...note) string {
 	var text strings.Builder
 	for _, n := range notes {
@@ -110,10 +110,9 @@ func (f *file) emitNotes(notes ...note) string {
 			f.wrapOperands(n, address)
 			continue
 		}
-		arguments := address + ", " + f.look(n.values)
-		fmt.Fprintf(&text, "labstall.Wrote(%s); ", arguments)
+		fmt.Fprintf(&text, "labstall.Wrote(%s, %s); ", address, f.look(n.values))
 		if n.hasOld {
-			f.oldReads += "labstall.Old(" + arguments + "); "
+			f.oldReads += "labstall.Old(" + address + ", " + f.lookBefore(n.values) + "); "
 		}
 	}
 	return text.String()

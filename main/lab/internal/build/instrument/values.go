@@ -255,12 +255,34 @@ func (f *file) targetPattern(w write, s ast.Node) (p pattern) {
 func (f *file) look(p pattern) string {
 	var operands []string
 	for _, x := range p.operands {
-		from, to := f.fset.Position(x.Pos()).Offset, f.fset.Position(x.End()).Offset
-		operands = append(operands, string(f.text[from:to]))
+		operands = append(operands, f.sourceOf(x))
 	}
 	list := strings.Join(operands, ", ")
 	if strings.Contains(list, "\n") { // It would move the lines below.
 		list = ""
 	}
 	return fmt.Sprintf("func() []interface{} { return []interface{}{%s} }", list)
+}
+
+// lookBefore is like [file.look], for the value that a write replaces. A map has no such value for
+// a new key, so storing a zero there is a change.
+func (f *file) lookBefore(p pattern) string {
+	target, isElement := p.operands[len(p.operands)-1].(*ast.IndexExpr)
+	if !isElement {
+		return f.look(p)
+	}
+	if _, isMap := f.typeOf(target.X).Underlying().(*types.Map); !isMap {
+		return f.look(p)
+	}
+	text := f.sourceOf(target)
+	if strings.Contains(text, "\n") {
+		return f.look(pattern{})
+	}
+	return fmt.Sprintf("func() []interface{} { if labOld, ok := %s; ok { "+
+		"return []interface{}{labOld} }; return nil }", text)
+}
+
+// sourceOf returns x as the file spells it.
+func (f *file) sourceOf(x ast.Expr) string {
+	return string(f.text[f.fset.Position(x.Pos()).Offset:f.fset.Position(x.End()).Offset])
 }
