@@ -10,6 +10,7 @@ import (
 
 // These tests attach the ledger as one with messages of its own. The suite sees only the methods of
 // a powtest.Payer or a powtest.Node, and so can neither read the blocks nor send any.
+// They must come after TestTinyLedger, because mutants meet the first test that has a scenario.
 
 func TestOwnFormat(t *testing.T) {
 	powtest.Run(t, powtest.Implementation[powtest.Payer]{
