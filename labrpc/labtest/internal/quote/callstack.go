@@ -39,6 +39,9 @@ func (j *journal) callSite(entry step) step {
 	}
 	previous := j.prev(entry)
 	for s := range j.backFrom(previous) {
+		if s.Op != entry.Op && entry.Op != nil {
+			break // The test has begun the operation.
+		}
 		if !s.isCondition() && s.calls(entry.Func) {
 			return s
 		}

@@ -77,10 +77,7 @@ func describeTwin(good step, failing, twin []step) contract.Message {
 			names = append(names, s.What)
 		}
 	}
-	values := contract.Verbatim(good.operandsText())
-	if values.IsZero() {
-		values = contract.Say("%t", good.True)
-	}
+	values := good.describeValues()
 	if names == nil {
 		return contract.Say("when it went well: %s", values)
 	}
@@ -108,12 +105,13 @@ func (j *journal) contrastWait(wait step) finding {
 	}
 
 	const mostRounds, mostBranches = 2000, 2
+	begin := cmp.Or(j.entryOf(wait), wait).index // The round may come just before the wait.
 	end := cmp.Or(first(j.after(wait), step.isResume).index, j.end())
 	var partings []dep
 	count, rounds := map[branch]int{}, 0
 	for _, i := range j.executions[twin[0].Note] {
 		start := j.at(i)
-		if i < wait.index || i > end || start.Owner != wait.Owner || rounds == mostRounds {
+		if i < begin || i > end || start.Owner != wait.Owner || rounds == mostRounds {
 			continue
 		}
 		rounds++
@@ -166,7 +164,7 @@ func (j *journal) wakerOfTwin(wait step) step {
 				return s.is(stalls.Signal) && s.Owner == twin.Owner && s.index > twin.index
 			})
 		}
-		if waker.exists() && twin.Task != wait.Task {
+		if waker.exists() && j.entryOf(twin) != j.entryOf(wait) { // not a round of one loop
 			return waker
 		}
 	}
@@ -207,7 +205,7 @@ func (j *journal) addCallers(f *finding) {
 	const deepest = 16
 	var sites []step
 	for site := range j.callers(f.step) {
-		if site.Task != f.Task || site.Op != f.Op || len(sites) == deepest {
+		if site.Task != f.Task || len(sites) == deepest {
 			break
 		}
 		sites = append(sites, site)

@@ -80,7 +80,7 @@ func (q *quoter) findAnswer() answer {
 			return false
 		}
 		// After an earlier operation, the client may already have begun its next one.
-		return !a.isEarlierWrite || s.isReturn()
+		return !a.isEarlierWrite || s.isReturn() && s.Op == q.sendStep(a.call).Op
 	})
 	a.result = q.returnToTest(last)
 

@@ -29,7 +29,8 @@ func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 	if read.isWrite() {
 		return deps
 	}
-	if j.dataFields[field] {
+	// A request may be stuck because a snapshot has left out a field.
+	if j.dataFields[field] || j.seeksSkippedWrites && j.analyzesService && !write.exists() {
 		deps = append(deps, j.snapshotDeps(read, write)...)
 	}
 	if neverChanged := !write.exists() || write.inFirstBoot(); neverChanged {

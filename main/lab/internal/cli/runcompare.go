@@ -180,6 +180,9 @@ func (r *runCommand) runBenchmark(ctx context.Context, lab compare.Lab,
 		Student: tallies[0].Counters,
 		Small:   tallies[1].Counters,
 		Full:    tallies[2].Counters,
+
+		SmallDir: small.Binary.Dir,
+		FullDir:  full.Binary.Dir,
 	}
 	result.Print(r.out, report.Width)
 	return nil

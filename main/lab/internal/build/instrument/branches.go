@@ -47,7 +47,8 @@ func (f *file) noteControlFlow(node ast.Node) {
 		f.noteFor(node)
 	case *ast.RangeStmt:
 		f.noteRetryLoop(node, node.Body)
-		if seemsToRangeOverChannel(node) {
+		_, isChannel := f.typeOf(node.X).Underlying().(*types.Chan)
+		if isChannel || seemsToRangeOverChannel(node) {
 			received := note{kind: resumeNote, label: "a receive", pos: node.For}
 			f.insert(node.Body.Lbrace+1, f.emitNotes(received))
 		}

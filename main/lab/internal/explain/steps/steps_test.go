@@ -36,6 +36,12 @@ var assignment = []skeleton.Part{
 // fail. It returns the scenarios that the report gets, and the printed progress.
 func follow(t *testing.T, change func(*testbin.Scenario),
 	failing ...string) (reported, text string) {
+	return resume(t, Memory{FailedSeed: func(runner.Job) int64 { return 0 }}, change, failing...)
+}
+
+// resume is follow after an earlier run.
+func resume(t *testing.T, last Memory, change func(*testbin.Scenario),
+	failing ...string) (reported, text string) {
 	var scenarios []testbin.Scenario
 	for name := range strings.FieldsSeq("TestStar TestLog2B TestThree2A TestTwo2A TestOne2A") {
 		sc := testbin.Scenario{Suite: "raft", Name: name, Test: name}
@@ -45,10 +51,7 @@ func follow(t *testing.T, change func(*testbin.Scenario),
 	}
 	fake := fakebin.Plan{Scenarios: scenarios, Fail: map[string][]int64{}}
 	for _, name := range failing {
-		name, freezes := strings.CutSuffix(name, " freezes")
-		if fake.Fail[name] = []int64{1}; freezes {
-			fake.Class = contract.Freeze
-		}
+		fake.Fail[name] = []int64{1}
 	}
 	var plan []runner.Job
 	for _, sc := range scenarios {
@@ -59,7 +62,7 @@ func follow(t *testing.T, change func(*testbin.Scenario),
 	}
 	p := New(assignment, scenarios)
 	ours := func(j runner.Job) bool { return j.Scenario.Suite == "raft" }
-	tallies, err := p.Run(t.Context(), p.Plan(plan, ours), ours, runner.Options{})
+	tallies, err := p.Run(t.Context(), p.Plan(plan, ours), ours, last, runner.Options{})
 	require.NoError(t, err)
 	for _, tally := range tallies {
 		reported += " " + tally.Job.Scenario.Name
@@ -91,13 +94,13 @@ func withoutLog(sc *testbin.Scenario) {
 func TestReportEndsWithTheEarliestRedStep(t *testing.T) {
 	reported, text := follow(t, written, "TestTwo2A", "TestThree2A", "TestLog2B")
 	require.Equal(t, "TestOne2A-log TestTwo2A-log", reported)
-	require.Equal(t, `Green: 3A (step 1)   Red: 3A (step 2), 3B
+	require.Equal(t, `Green: 3A (step 1)   Red: 3A (step 2)
 Next: part 3A, step 2 of 3: Replace
   read  README.md:3
 
 Green: 3A (step 1)
-Red: 3A (step 2), 3B
-Still to come: 3A (step 3), networks
+Red: 3A (step 2)
+Still to come: 3A (step 3), 3B, networks
 Next: part 3A, step 2 of 3: Replace
   read  README.md:3
   test  go tool lab run x
@@ -105,9 +108,34 @@ Next: part 3A, step 2 of 3: Replace
 `, text)
 }
 
-func TestFrozenStepEndsTheRun(t *testing.T) {
-	_, text := follow(t, written, "TestTwo2A freezes", "TestLog2B")
-	require.Contains(t, text, "Red: 3A (step 2)\n")
+func TestRunBeginsWhereTheLastOneEnded(t *testing.T) {
+	last := Memory{Position: 3, FailedSeed: func(job runner.Job) int64 {
+		if job.Scenario.Name == "TestLog2B" {
+			return 1
+		}
+		return 0
+	}}
+	reported, text := resume(t, last, written, "TestOne2A", "TestLog2B")
+	require.Equal(t, "TestLog2B", reported)
+	require.Contains(t, text, "Green last time: 3A   Red: 3B\n")
+
+	_, text = resume(t, last, written, "TestThree2A")
+	require.Contains(t, text, "Green: 3A (steps 1-2), 3B   Red: 3A (step 3)\n")
+
+	_, text = resume(t, last, written)
+	require.Contains(t, text, "All parts are green.")
+
+	_, text = resume(t, last, withoutLog)
+	require.Contains(t, text, "Green: 3A\nStill to come: 3B, networks\n")
+}
+
+func TestFinishedModuleTriesOneSeedOfEverythingFirst(t *testing.T) {
+	reported, text := resume(t, Memory{Position: 5}, written, "TestLog2B")
+	require.Equal(t, "TestLog2B", reported)
+	require.Contains(t, text, "Green last time: 3A, networks   Red: 3B\n")
+
+	_, text = resume(t, Memory{Position: 5}, written)
+	require.Contains(t, text, "All parts are green.")
 }
 
 func TestGreenPartNamesTheNext(t *testing.T) {

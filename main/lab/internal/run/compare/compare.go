@@ -23,32 +23,37 @@ type Result struct {
 	Student Counters // the student's code
 	Small   Counters // our small solution
 	Full    Counters // our reference implementation
+
+	SmallDir, FullDir string // where the source of our two solutions is
 }
 
 // A figure is a performance metric, such as the time to elect a leader; lower is better. Its gap
-// is the student's value divided by the value of the worse of our two solutions.
+// is the student's value divided by the value of one of our two solutions.
 const (
-	// largeGap is the smallest gap that is pointed out to the student. It is above 2, so that
-	// twice our election timeout, or a second round of messages per command, is still acceptable.
-	largeGap = 2.5
+	// largeGap is the smallest gap to the better solution that gets an exercise.
+	largeGap = 1.5
+	// suspectGap is the smallest gap to the worse solution that suggests a mistake. It is above 2,
+	// so that twice our election timeout, or a second round of messages, is still acceptable.
+	suspectGap = 2.5
 	// sameCauseFactor decides whether two large gaps have one cause. They do if the gap of a
 	// dependent figure is at most this multiple of the gap of the figure that it depends on.
 	sameCauseFactor = 1.5
 )
 
-// gap returns the gap in metric, or 0 if a measurement is missing.
-func (r *Result) gap(metric figure.Figure) float64 {
+// gaps returns the gaps in metric to the better and to the worse solution, or zeros if a
+// measurement is missing.
+func (r *Result) gaps(metric figure.Figure) (toBetter, toWorse float64) {
 	student, _ := metric.Mean(r.Student)
 	small, _ := metric.Mean(r.Small)
 	full, _ := metric.Mean(r.Full)
 	if small == 0 || full == 0 {
-		return 0
+		return 0, 0
 	}
-	return student / max(small, full)
+	return student / min(small, full), student / max(small, full)
 }
 
-// Print prints a table with a row for each figure. Below it comes the usual cause of each large
-// gap, wrapped to width.
+// Print prints a table with a row for each figure. Below it come an exercise for each large gap,
+// wrapped to width, and the places of our solutions.
 func (r *Result) Print(out screen.Screen, width int) {
 	figures := table.New(
 		table.Column{Header: out.Say("mean; less is better")},
@@ -60,10 +65,10 @@ func (r *Result) Print(out screen.Screen, width int) {
 	for _, row := range r.Lab.rows {
 		label := row.label.In(out.Words)
 		student := table.Cell{Text: formatMean(out, row.figure, r.Student)}
-		if gap := r.gap(row.figure); gap >= largeGap {
+		if gap, _ := r.gaps(row.figure); gap >= largeGap {
 			student.Style = screen.Bold
-			remarks = append(remarks, out.Say("%s: %s times the worse of ours. A usual cause: %s",
-				label, formatNumber(gap), r.likelyCause(row)))
+			remarks = append(remarks, out.Say("%s: %s times the better of ours. %s",
+				label, formatNumber(gap), r.advice(row)))
 		}
 		small := formatMean(out, row.figure, r.Small)
 		full := formatMean(out, row.figure, r.Full)
@@ -73,23 +78,30 @@ func (r *Result) Print(out screen.Screen, width int) {
 
 	if len(remarks) == 0 {
 		remarks = append(remarks, out.Say(
-			"No large gap: each of your figures is below %s times the worse of ours.",
+			"No large gap: each of your figures is below %s times the better of ours.",
 			formatNumber(largeGap)))
 	}
 	fmt.Fprintln(out)
 	for _, remark := range remarks {
 		fmt.Fprintln(out, screen.Wrap(remark, width, "\n  "))
 	}
+	fmt.Fprintln(out)
+	fmt.Fprintln(out, out.Say("Our small solution: %s", r.SmallDir))
+	fmt.Fprintln(out, out.Say("Our full solution:  %s", r.FullDir))
 }
 
-// likelyCause explains a large gap in row. If the figure that row depends on has a similar gap,
-// the explanation refers to that figure.
-func (r *Result) likelyCause(row row) contract.Message {
-	relatedGap := r.gap(row.dependsOn)
-	if relatedGap >= largeGap && r.gap(row.figure) <= sameCauseFactor*relatedGap {
-		return contract.Say("that of the gap in “%s”.", r.Lab.label(row.dependsOn))
+// advice says what to do about a large gap in row. If the figure that row depends on has a similar
+// gap, the advice refers to that figure.
+func (r *Result) advice(row row) contract.Message {
+	gap, toWorse := r.gaps(row.figure)
+	relatedGap, _ := r.gaps(row.dependsOn)
+	switch {
+	case relatedGap >= largeGap && gap <= sameCauseFactor*relatedGap:
+		return contract.Say("It usually closes with the gap in “%s”.", r.Lab.label(row.dependsOn))
+	case toWorse >= suspectGap:
+		return contract.Say("A usual cause: %s Next exercise: %s", row.cause, row.technique)
 	}
-	return row.cause
+	return contract.Say("Next exercise: %s", row.technique)
 }
 
 // formatMean formats the mean of metric. Times are shown in milliseconds.

@@ -176,3 +176,37 @@ func Ask(end *labrpc.ClientEnd, pause time.Duration) int {
 	}
 	return a.N
 }
+
+type loud int
+
+func (loud) String() string { panic("a report has called a method") }
+
+func (b *Box) next() int {
+	b.taken++
+	return b.taken
+}
+
+func (b *Box) Odd(n int, a *Answer) {
+	var j *job
+	if b.next() == 1 && (j == nil || j.n > 0) && loud(n) > 3 {
+		b.owner[n] = 0
+		b.limit = 1
+		a.N = b.taken + b.owner[n] + b.limit
+	}
+}
+
+func (b *Box) Serve() {
+	for j := range b.jobs {
+		if j.n == 0 {
+			continue
+		}
+		j.done <- j.n
+	}
+}
+
+func (b *Box) Grant(n int, a *Answer) {
+	if b.taken < b.limit {
+		b.taken = n
+		a.N = 1
+	}
+}

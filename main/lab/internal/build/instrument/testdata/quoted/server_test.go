@@ -74,7 +74,7 @@ func expect(t *testing.T, want string, scenario func(world)) {
 			got += "\n" + l.Code + " // " + l.Remark.String()
 		}
 	}
-	noise := regexp.MustCompile(`(, )?\b(at [\d.]+s|in [A-Z]\w+)`)
+	noise := regexp.MustCompile(`(, )?\b(at [\d.]+s|in [A-Z]\w+)|:\d+`)
 	got = regexp.MustCompile(`(?m) // $`).ReplaceAllString(noise.ReplaceAllString(got, ""), "")
 	require.Equal(t, strings.ReplaceAll(want, "\t", ""), got)
 }
@@ -83,9 +83,9 @@ func TestAReplyWithItsConditionAndTheLastWrites(t *testing.T) {
 	expect(t, `
 		box/a handled Add of client/0:
 		a.N = -1
-		if len(b.rows) >= b.limit { // true
-		b.rows = append(b.rows, n) // last write to rows
-		b.limit = (size + 1) / 2 // last write to limit`, func(w world) {
+		if len(b.rows) >= b.limit { // 1 >= 1
+		b.rows = append(b.rows, n) // last write to rows: nil → len 1
+		b.limit = (size + 1) / 2 // last write to limit: 0 → 1`, func(w world) {
 		w.call("Add", 1)
 		w.call("Add", 2)
 		w.fail(sim.Act{})
@@ -95,29 +95,30 @@ func TestAReplyWithItsConditionAndTheLastWrites(t *testing.T) {
 func TestAFieldThatARestartForgets(t *testing.T) {
 	expect(t, `
 		box/a handled Take of client/0:
-		a.N = b.rows[i]
-		i := b.taken
-		b.rows = saved // at the restart
-		b.taken++ // taken had not been written since the restart
-		b.rows = append(b.rows, n) // wrote rows before the restart`, func(w world) {
-		w.call("Add", 1)
-		w.call("Take", 0)
-		w.Machine("box/a").Crash(disk.Keep)
-		w.Machine("box/a").Start()
-		w.call("Take", 0)
-		w.fail(sim.Act{})
-	})
+		a.N = b.rows[i] // N = 1
+		i := b.taken // i = 0
+		b.rows = saved // rows: nil → len 1; at the restart
+		b.taken++ // taken: 0 → 1; taken had not been written since the restart
+		b.rows = append(b.rows, n) // rows: nil → len 1; wrote rows before the restart`,
+		func(w world) {
+			w.call("Add", 1)
+			w.call("Take", 0)
+			w.Machine("box/a").Crash(disk.Keep)
+			w.Machine("box/a").Start()
+			w.call("Take", 0)
+			w.fail(sim.Act{})
+		})
 }
 
 func TestAPanicIsFollowedThroughALocalVariable(t *testing.T) {
 	expect(t, `
 		box/a panicked here:
 		a.N = b.rows[i]
-		i := b.taken
-		b.taken++ // last write to taken
-		b.rows = append(b.rows, n) // last write to rows
-		if len(b.rows) >= b.limit { // false
-		b.limit = (size + 1) / 2 // last write to limit`, func(w world) {
+		i := b.taken // i = 1
+		b.taken++ // last write to taken: 0 → 1
+		b.rows = append(b.rows, n) // last write to rows: nil → len 1
+		if len(b.rows) >= b.limit { // 0 >= 1: false
+		b.limit = (size + 1) / 2 // last write to limit: 0 → 1`, func(w world) {
 		w.call("Add", 1)
 		w.call("Take", 0)
 		w.call("Take", 0)
@@ -127,10 +128,10 @@ func TestAPanicIsFollowedThroughALocalVariable(t *testing.T) {
 func TestTheLastWriteOutlivesALongRun(t *testing.T) {
 	expect(t, `
 		box/a returned from Count:
-		func (b *Box) Count() int { return len(b.rows) + 1 }
-		b.rows = append(b.rows, n) // last write to rows
-		if len(b.rows) >= b.limit { // false
-		b.limit = (size + 1) / 2 // last write to limit`, func(w world) {
+		func (b *Box) Count() int { return len(b.rows) + 1 } // returns 2
+		b.rows = append(b.rows, n) // last write to rows: nil → len 1
+		if len(b.rows) >= b.limit { // 0 >= 1: false
+		b.limit = (size + 1) / 2 // last write to limit: 0 → 1`, func(w world) {
 		w.call("Add", 1)
 		w.on("box/a", func(b *Box) { b.Churn(); b.Count() })
 		w.fail(sim.Act{Func: "Count"})
@@ -140,7 +141,7 @@ func TestTheLastWriteOutlivesALongRun(t *testing.T) {
 func TestALoopOverAMap(t *testing.T) {
 	expect(t, `
 		box/a handled Pick of client/0:
-		a.N = best
+		a.N = best // N = 1
 		for k := range b.owner { // a map has no order`, func(w world) {
 		w.call("Pick", 0)
 		w.fail(sim.Act{})
@@ -150,10 +151,10 @@ func TestALoopOverAMap(t *testing.T) {
 func TestAResultIsFollowedToItsOwnCommand(t *testing.T) {
 	expect(t, `
 		box/a handled Ask of client/0:
-		a.N = <-done
+		a.N = <-done // N = 101
 		j.done <- j.n + 100
-		if j := <-b.jobs; j.n > 0 { // true
-		for len(b.jobs) > 0 { // true`, func(w world) {
+		if j := <-b.jobs; j.n > 0 { // 1 > 0
+		for len(b.jobs) > 0 { // 2 > 0`, func(w world) {
 		w.on("box/b", func(*Box) {
 			time.Sleep(time.Second)
 			w.Dial("box/b", "box/a").Call("Box.Ask", -1, new(Answer))
@@ -167,15 +168,16 @@ func TestAResultIsFollowedToItsOwnCommand(t *testing.T) {
 func TestARequestThatChangesAfterItWasBuilt(t *testing.T) {
 	expect(t, `
 		box/a sent Read:
-		l.Rows = b.rows[0:]
+		l.Rows = b.rows[0:] // Rows = nil
 		post(end, "Box.Read", &l)
-		b.rows = append(b.rows, n) // changes rows after the request was built`, func(w world) {
-		w.on("box/a", func(b *Box) { b.Mail(w.Dial("box/a", "box/b")) })
-		w.call("Add", 1)
-		w.Sleep(2 * time.Second)
-		w.FailWith(sim.Check{Name: "rule"}, sim.Breach{Server: "box/a", Fields: rows,
-			Sent: &labrpc.Event{From: "box/a", Method: "Box.Read"}})
-	})
+		b.rows = append(b.rows, n) // rows: nil → len 1; changes rows after the request was built`,
+		func(w world) {
+			w.on("box/a", func(b *Box) { b.Mail(w.Dial("box/a", "box/b")) })
+			w.call("Add", 1)
+			w.Sleep(2 * time.Second)
+			w.FailWith(sim.Check{Name: "rule"}, sim.Breach{Server: "box/a", Fields: rows,
+				Sent: &labrpc.Event{From: "box/a", Method: "Box.Read"}})
+		})
 }
 
 func TestTheLowestLayerThatIsStuck(t *testing.T) {
@@ -187,13 +189,13 @@ func TestTheLowestLayerThatIsStuck(t *testing.T) {
 	expect(t, `
 		box/b has got the same reply from box/a to the same Add at least 29 times.
 		box/b took the reply of box/a to Add:
-		if a.N == 0 { // false
+		if a.N == 0 { // -1 == 0: false
 		end.Call("Box.Add", 7, &a)
 		box/a handled Add of box/b:
 		a.N = -1
-		if len(b.rows) >= b.limit { // true
-		b.rows = append(b.rows, n) // last write to rows
-		b.limit = (size + 1) / 2 // last write to limit`, scenario)
+		if len(b.rows) >= b.limit { // 1 >= 1
+		b.rows = append(b.rows, n) // last write to rows: nil → len 1
+		b.limit = (size + 1) / 2 // last write to limit: 0 → 1`, scenario)
 }
 
 func TestRoutineIsNotQuoted(t *testing.T) {
@@ -216,9 +218,9 @@ func TestAnOpenCall(t *testing.T) {
 func TestAWriteThatIsOverdue(t *testing.T) {
 	expect(t, `
 		box/a decided whether to change rows:
-		if len(b.rows) >= b.limit { // true
-		b.rows = append(b.rows, n) // last write to rows
-		b.limit = (size + 1) / 2 // last write to limit`, func(w world) {
+		if len(b.rows) >= b.limit { // 1 >= 1
+		b.rows = append(b.rows, n) // last write to rows: nil → len 1
+		b.limit = (size + 1) / 2 // last write to limit: 0 → 1`, func(w world) {
 		w.call("Add", 1)
 		w.call("Add", 1)
 		w.stall(sim.Act{Fields: rows})
@@ -234,10 +236,10 @@ func TestAWaitThatNothingWakes(t *testing.T) {
 	expect(t, `
 		box/a has written rows since it began to wait here:
 		b.cond.Wait()
-		b.rows = append(b.rows, n)
-		if len(b.rows) >= b.limit { // false
-		for b.taken >= len(b.rows) { // true
-		b.limit = (size + 1) / 2 // last write to limit`, func(w world) {
+		b.rows = append(b.rows, n) // rows: nil → len 1
+		if len(b.rows) >= b.limit { // 0 >= 1: false
+		for b.taken >= len(b.rows) { // 0 >= 0
+		b.limit = (size + 1) / 2 // last write to limit: 0 → 1`, func(w world) {
 		w.on("box/a", drain)
 		w.call("Add", 1)
 		w.stall(sim.Act{})
@@ -247,10 +249,10 @@ func TestAWaitThatNothingWakes(t *testing.T) {
 func TestSendsOnAChannel(t *testing.T) {
 	const lines = `
 		out <- b.rows[b.taken]
-		for b.taken >= len(b.rows) { // false
-		b.rows = append(b.rows, n) // last write to rows
-		if len(b.rows) >= b.limit { // false
-		b.limit = (size + 1) / 2 // last write to limit`
+		for b.taken >= len(b.rows) { // 0 >= 1: false
+		b.rows = append(b.rows, n) // last write to rows: nil → len 1
+		if len(b.rows) >= b.limit { // 0 >= 1: false
+		b.limit = (size + 1) / 2 // last write to limit: 0 → 1`
 	expect(t, "\nnobody has received what box/a began to send:"+lines, func(w world) {
 		w.call("Add", 1)
 		w.on("box/a", func(b *Box) { b.Drain(make(chan int)) })
@@ -297,8 +299,8 @@ func TestWithoutAnActNothingIsQuoted(t *testing.T) {
 func TestNothingIsClaimedOfAFieldWhoseAddressEscapes(t *testing.T) {
 	expect(t, `
 		box/a returned from Far:
-		return b.far + 1
-		b.far++`, func(w world) {
+		return b.far + 1 // returns 3
+		b.far++ // far: 1 → 2`, func(w world) {
 		w.on("box/a", func(b *Box) { b.rows = []int{b.Far()} })
 		w.Machine("box/a").Crash(disk.Keep)
 		w.Machine("box/a").Start()
@@ -332,7 +334,7 @@ func TestASendThatMayNotHaveBeenReceived(t *testing.T) {
 func TestAClientThatReturnsLaterOnlyPassesTheReplyOn(t *testing.T) {
 	expect(t, `
 		box/a handled Pick of client/0:
-		a.N = best
+		a.N = best // N = 1
 		for k := range b.owner { // a map has no order`, func(w world) {
 		w.Go("client/0", func(*sim.Actor) {
 			Ask(w.Dial("client/0", "box/a"), time.Millisecond)
@@ -354,11 +356,11 @@ func TestAWriteThatIsTooOldIsNotBlamed(t *testing.T) {
 func TestAPostedClosureIsFollowedToItsOwnCaller(t *testing.T) {
 	expect(t, `
 		box/a returned from Peek:
-		return result
-		result = twice
-		if twice > b.spare { // false
-		twice := n * 2
-		b.spare = twice // last write to spare`, func(w world) {
+		return result // returns 2
+		result = twice // result = 2
+		if twice > b.spare { // 2 > 4: false
+		twice := n * 2 // twice = 2
+		b.spare = twice // last write to spare: 0 → 4`, func(w world) {
 		queue, done := make(chan func()), make(chan bool)
 		w.on("box/a", func(*Box) {
 			for f := range queue {
@@ -380,20 +382,76 @@ func TestACrashBetweenTwoWritesOfOneSave(t *testing.T) {
 		d.Replace(map[string][]byte{"head": {1}})
 		d.Replace(map[string][]byte{"rows": {2}}) // the crash prevented this write
 		box/a handled Take of client/0:
-		a.N = b.rows[i]
-		b.taken++
-		i := b.taken
-		b.rows = saved // at the restart
-		b.rows = append(b.rows, n) // wrote rows before the restart`, func(w world) {
-		m := w.Machine("box/a")
-		w.call("Add", 1)
-		m.Disk().CrashAtWrite(3, disk.Keep)
-		for range 2 {
-			w.on("box/a", func(b *Box) { b.Store(m.Process().Open()) })
-			w.Sleep(time.Second)
-		}
-		m.Start()
-		w.call("Take", 0)
+		a.N = b.rows[i] // N = 1
+		b.taken++ // taken: 0 → 1
+		i := b.taken // i = 0
+		b.rows = saved // rows: nil → len 1; at the restart
+		b.rows = append(b.rows, n) // rows: nil → len 1; wrote rows before the restart`,
+		func(w world) {
+			m := w.Machine("box/a")
+			w.call("Add", 1)
+			m.Disk().CrashAtWrite(3, disk.Keep)
+			for range 2 {
+				w.on("box/a", func(b *Box) { b.Store(m.Process().Open()) })
+				w.Sleep(time.Second)
+			}
+			m.Start()
+			w.call("Take", 0)
+			w.fail(sim.Act{})
+		})
+}
+
+func TestValuesAreThoseThatTheCodeSaw(t *testing.T) {
+	expect(t, `
+		box/a handled Odd of client/0:
+		a.N = b.taken + b.owner[n] + b.limit // N = 2
+		b.limit = 1 // last write to limit: still 1
+		b.owner[n] = 0 // last write to owner[4]: 0
+		if b.next() == 1 && (j == nil || j.n > 0) && loud(n) > 3 { // `+
+		`1 == 1 && (nil == nil || …) && 4 > 3
+		b.taken++ // last write to taken: 0 → 1, in next
+		b.limit = (size + 1) / 2 // limit: 0 → 1`, func(w world) {
+		w.call("Odd", 4)
+		require.Equal(t, 1, w.boxes["box/a"].taken, "nothing is evaluated twice")
 		w.fail(sim.Act{})
+	})
+}
+
+func TestAWaitPartsFromOneThatWasWoken(t *testing.T) {
+	expect(t, `
+		box/a waits :
+		a.N = <-done
+		such a wait ends at server.go, but box/a has since gone another way:
+		if j.n == 0 { // 0 == 0; when it went well: 5 == 0: false`, func(w world) {
+		w.on("box/a", (*Box).Serve)
+		for _, n := range []int{5, 0} {
+			w.on("box/a", func(b *Box) { b.Ask(n, new(Answer)) })
+			w.Sleep(time.Millisecond)
+		}
+		w.stall(sim.Act{Func: "Ask"})
+	})
+}
+
+func TestALeadPartsFromItsTwin(t *testing.T) {
+	expect(t, `
+		refused:
+		if b.taken < b.limit { // 1 < 1: false; when it went well: 0 < 1, and then it set taken, N
+		b.taken = n // last write to taken: 0 → 1
+		b.limit = (size + 1) / 2 // last write to limit: 0 → 1`, func(w world) {
+		grant := func(n int, hasEffect bool) sim.Span {
+			w.Sleep(time.Second)
+			span := sim.Span{Node: "box/a", From: w.Now()}
+			w.call("Grant", n)
+			span.To = w.Now()
+			has, known := w.EffectOf(span)
+			require.True(t, known)
+			require.Equal(t, hasEffect, has, "Grant(%d)", n)
+			return span
+		}
+		grant(0, false) // which stores the old value
+		twin := grant(1, true)
+		lead := sim.Lead{Heading: contract.Verbatim("refused"), Span: grant(2, false), Twin: twin}
+		w.FailWith(sim.Check{Name: "rule", Kind: contract.Safety},
+			sim.Breach{What: contract.Verbatim("wrong"), Leads: []sim.Lead{lead}})
 	})
 }

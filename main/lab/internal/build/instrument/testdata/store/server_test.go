@@ -352,7 +352,9 @@ func TestAHandlerWaitsForAnEntryThatIsNotCommitted(t *testing.T) {
 		  from g1/0: no reply (the handler has not returned)
 		the backlog of g1/0
 		g1/0 has not answered ByCond of client/0, and got this far:
-		  kv.cond.Wait()`, func(w world) {
+		  kv.cond.Wait()
+		client/0 sent ByCond:
+		  ok := ck.Ends[try%len(ck.Ends)].Call(ck.Method, &args, &reply)`, func(w world) {
 		w.DeclareBacklog(func(server string) contract.Message {
 			return contract.Verbatim("the backlog of " + server)
 		})
@@ -399,7 +401,9 @@ func TestAnImpatientRunEndsAtAWaitingClient(t *testing.T) {
 		client/0, in Do for 8s, has sent ByCond, and got
 		  from g1/0: no reply (the handler has not returned)
 		g1/0 has not answered ByCond of client/0, and got this far:
-		  kv.cond.Wait()`, func(w world) {
+		  kv.cond.Wait()
+		client/0 sent ByCond:
+		  ok := ck.Ends[try%len(ck.Ends)].Call(ck.Method, &args, &reply)`, func(w world) {
 		w.logs["g1/0"].held = true
 		w.begin("client/0", get)
 		w.Sleep(time.Minute)
