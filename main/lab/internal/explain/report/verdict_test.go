@@ -76,7 +76,7 @@ func TestShortVerdictFitsOneScreen(t *testing.T) {
 		out.String())
 	require.Regexp(t, `^FAIL raft/TestWithALongName00: .*\n  check   rule 0\n  what (.*\n)+`+
 		` +the end\n  again .*\n  also    TestWithALongName01: check rule 1\n`+
-		`.* rule 2 \(and 3 more\)\n  more    -v prints .*\n`+
+		`(.*\n){3}.* rule 5\n  more    -v prints .*\n`+
 		`fails TestWithALongName00: the course checks this, so its tests can fail too\n`+
 		`not checked: 1 scenario \(skipped or unfinished\)\n`+
 		`FAIL: 60 of 310 seeds failed, in 30 of 31 scenarios\n$`, out.String())
@@ -288,7 +288,8 @@ func TestOneActIsOneCauseAndNoRuleIsHidden(t *testing.T) {
 		v.Tallies = append(v.Tallies, tally(fmt.Sprint("Test", i), &runner.Failure{Check: f.rule,
 			Duplicates: i, StoredReport: &contract.Report{Failure: contract.Failure{Code: code}}}))
 	}
-	require.Contains(t, printed(v), "\n  also    Test1: check b\n  more ")
+	require.Contains(t, printed(v),
+		"\n  also    Test3: check a (raft.go:9 commit)\n          Test1: check b\n  more ")
 	reports, _, _ := strings.Cut(details(t, &v), "\nscenario ")
 	require.Equal(t, []string{"Test0", "Test2", "Test1", "Test3"},
 		regexp.MustCompile(`Test\d`).FindAllString(reports, -1))

@@ -119,8 +119,8 @@ func TestRunBeginsWhereTheLastOneEnded(t *testing.T) {
 	require.Equal(t, "TestLog2B", reported)
 	require.Contains(t, text, "Green last time: 3A   Red: 3B\n")
 
-	_, text = resume(t, last, written, "TestThree2A")
-	require.Contains(t, text, "Green: 3A (steps 1-2), 3B   Red: 3A (step 3)\n")
+	_, text = resume(t, Memory{Position: 1, FailedSeed: last.FailedSeed}, written, "TestOne2A")
+	require.Contains(t, text, "Green: 3A (step 2)   Red: 3A (step 1)\n")
 
 	_, text = resume(t, last, written)
 	require.Contains(t, text, "All parts are green.")
