@@ -35,9 +35,11 @@ func (s Session) Run(ctx context.Context, in io.Reader, out io.Writer) error {
 		return errors.New("there is no dlv on PATH. Install Delve with " +
 			"go install github.com/go-delve/delve/cmd/dlv@latest, and add Go's folder bin to PATH")
 	}
-	// Delve runs a file as Starlark if its name ends in .star.
-	scriptFile := filepath.Join(s.Binary.Scratch, "delve.star")
-	if err := os.WriteFile(scriptFile, []byte(s.initScript()), 0o644); err != nil {
+	programFile := filepath.Join(s.Binary.Scratch, "namesakes.star")
+	scriptFile := filepath.Join(s.Binary.Scratch, "delve.txt")
+	script := "source " + programFile + "\n" + s.initScript()
+	if err := errors.Join(os.WriteFile(programFile, []byte(s.hideNamesakes()), 0o644),
+		os.WriteFile(scriptFile, []byte(script), 0o644)); err != nil {
 		return err
 	}
 
@@ -108,10 +110,21 @@ func (s Session) testEnv() []string {
 	return append([]string{"GOMAXPROCS=1", contract.ExactVariable + "=1"}, s.Binary.Env...)
 }
 
-// initFormat is a program in Starlark, Delve's scripting language. Delve takes "server.go:72" for
-// every file of that name, so the program shows it the library's namesakes of the user's files
-// under other names. It then runs some commands.
-const initFormat = `def main():
+// initScript returns the commands that Delve executes at startup. They run the test up to s.Stop.
+// If an RPC arrives at that moment, they also set a breakpoint in its handler.
+func (s Session) initScript() string {
+	service, method, ok := strings.Cut(s.Stop.Handler(), ".")
+	if !ok {
+		return "continue\n"
+	}
+	return fmt.Sprintf("continue\nbreak /%s$/\n", regexp.QuoteMeta(".(*"+service+")."+method))
+}
+
+// hideNamesakes returns a program in Starlark, Delve's scripting language. Delve takes
+// "server.go:72" for every file of that name. So the program shows it renamed copies of the other
+// files that are named like one of the user's.
+func (s Session) hideNamesakes() string {
+	const program = `def main():
     own_dir, copy_dir = %q, %q
     files = sources("").Sources
     def is_own(file):
@@ -123,20 +136,7 @@ const initFormat = `def main():
             copy = "%%s/library%%d_%%s" %% (copy_dir, i, name)
             write_file(copy, read_file(file))
             dlv_command('config substitute-path "%%s" "%%s"' %% (file, copy))
-    for command in %s:
-        dlv_command(command)
 `
-
-// initScript returns what Delve executes at startup. It runs the test up to s.Stop. If an RPC
-// arrives at that moment, it also sets a breakpoint in its handler.
-func (s Session) initScript() string {
-	commands := []string{"continue"}
-	if service, method, ok := strings.Cut(s.Stop.Handler(), "."); ok {
-		commands = append(commands,
-			fmt.Sprintf("break /%s$/", regexp.QuoteMeta(".(*"+service+")."+method)))
-	}
-	list, _ := json.Marshal(commands) // Encoding strings cannot fail.
 	ownDir := cmp.Or(s.Binary.CodeDir, s.Binary.Dir)
-	return fmt.Sprintf(initFormat,
-		filepath.ToSlash(ownDir), filepath.ToSlash(s.Binary.Scratch), list)
+	return fmt.Sprintf(program, filepath.ToSlash(ownDir), filepath.ToSlash(s.Binary.Scratch))
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -59,7 +60,7 @@ func (b Binary) SaveWhole(dir string, scenario Scenario, c shrink.Case) (string,
 	c.Package = "./" + c.Suite
 	relative, err := filepath.Rel(b.ModuleDir, b.Dir)
 	if err == nil && filepath.IsLocal(relative) {
-		c.Package = "./" + filepath.ToSlash(relative)
+		c.Package = strings.TrimSuffix("./"+filepath.ToSlash(relative), "/.")
 	}
 	if b.ExtraFaults != "" {
 		if err := c.Added.Set(b.ExtraFaults); err != nil {
