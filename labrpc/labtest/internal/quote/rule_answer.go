@@ -63,6 +63,10 @@ func (q *quoter) quoteAnswer() {
 	case q.Server != "" || q.Reporter != "":
 		q.quoteLastWrites(cmp.Or(q.Server, q.Reporter))
 	}
+	hasClients := lastCall(q.requests, func(c *call) bool { return fault.IsClient(c.From) }) != nil
+	if c == nil && hasClients && len(q.quotedSteps) == 0 {
+		q.addPreface(contract.Say("no reply can be quoted: none arrived when the check failed"))
+	}
 }
 
 // findAnswer returns the answer of the operation that the check blames, or else the answer that

@@ -26,7 +26,7 @@ func TestDebuggerStopsBeforeTheFailure(t *testing.T) {
 	require.NotNil(t, again, out)
 
 	commands := filepath.Join(t.TempDir(), "commands")
-	require.NoError(t, os.WriteFile(commands, []byte(`break src/raft/raft.go:344
+	require.NoError(t, os.WriteFile(commands, []byte(`break raft.go:344
 continue
 print rf.role == leader
 args
@@ -45,6 +45,19 @@ exit
 	require.Regexp(t,
 		`(?s)Breakpoint 1\] your.code/raft.\(\*Raft\).Start.*false\n.*command = `, out)
 	require.Equal(t, 2, strings.Count(out, "this is the same history"), out)
+}
+
+func TestFailureThatIsNotShrunkHasACase(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := withBug(t, "interleavings", "start-relocks")
+	out, _ := onCode(t, command.Failure, dir, "run", "raft/Stalls", "-failures=1", "-jobs=1",
+		"-shrink=false")
+	saved := regexp.MustCompile(`debug +lab replay (\S+) -debug`).FindStringSubmatch(out)
+	require.NotNil(t, saved, out)
+
+	out, _ = onCode(t, command.Failure, "", "replay", saved[1])
+	require.Contains(t, out, "the whole seed")
+	require.Contains(t, out, "this is the same history")
 }
 
 func TestAtNeedsDebug(t *testing.T) {
