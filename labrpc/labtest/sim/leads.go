@@ -25,13 +25,15 @@ type Lead struct {
 
 	Line  contract.SourceLine // if set, the quote begins at this line of Span
 	AtEnd bool                // whether it begins where Span ends, as at a return or a wait
+
+	IsMinor bool // whether the quote is only its first line
 }
 
 // leadsToQuote converts leads for package quote.
 func leadsToQuote(leads []Lead) (converted []quote.Lead) {
 	for _, l := range leads {
 		converted = append(converted, quote.Lead{Heading: l.Heading, Line: l.Line, AtEnd: l.AtEnd,
-			Span: quote.Span(l.Span), Twin: quote.Span(l.Twin)})
+			IsMinor: l.IsMinor, Span: quote.Span(l.Span), Twin: quote.Span(l.Twin)})
 	}
 	return converted
 }

@@ -33,8 +33,11 @@ func (j *job) leadsOf(rpcs rpcLog, clues []clue) []sim.Lead {
 	fault := findLast(j.logSnapshot().faults, func(fault clue) bool {
 		return slices.ContainsFunc(clues, func(c clue) bool { return c.By == fault.By })
 	})
-	if fault != nil {
+	if before := len(q.leads); fault != nil {
 		q.quoteStep(*fault)
+		if before > 0 && len(q.leads) > before {
+			q.leads[before].IsMinor = true
+		}
 	}
 	return q.leads
 }

@@ -102,6 +102,7 @@ func rules() []rule {
 		outputRule,
 		fieldRule,
 		answerRule,
+		twinRule,
 		crashRule,
 	}
 }

@@ -50,7 +50,11 @@ func (q *quoter) quoteAnswer() {
 	switch {
 	case fault.IsClient(q.Server): // the check blames the clerk (the client library)
 		q.findRoles()
-		q.quoteFindings(a.result, q.explainExecution(c).brief())
+		findings := []finding{a.result, q.explainExecution(c).brief()}
+		if c != nil && q.firstTry(c) != c { // The clerk may have misjudged that try.
+			findings = append(findings, q.explainReaction(q.firstTry(c)).brief())
+		}
+		q.quoteFindings(findings...)
 	case hasHandler && !fault.IsClient(c.From): // a server acted on the reply
 		q.quoteFindings(q.explainHandler(c), a.result)
 	case hasHandler && a.isEarlierWrite:
@@ -63,8 +67,7 @@ func (q *quoter) quoteAnswer() {
 	case q.Server != "" || q.Reporter != "":
 		q.quoteLastWrites(cmp.Or(q.Server, q.Reporter))
 	}
-	hasClients := lastCall(q.requests, func(c *call) bool { return fault.IsClient(c.From) }) != nil
-	if c == nil && hasClients && len(q.quotedSteps) == 0 {
+	if c == nil && q.BlamedReturnAt > 0 && len(q.quotedSteps) == 0 {
 		q.addPreface(contract.Say("no reply can be quoted: none arrived when the check failed"))
 	}
 }

@@ -22,6 +22,7 @@ type Lead struct {
 	Span, Twin Span
 	Line       contract.SourceLine
 	AtEnd      bool
+	IsMinor    bool
 }
 
 // leadRule quotes from where the suite says, which knows more than the journal if a failure
@@ -42,6 +43,9 @@ func (q *quoter) quoteLeads() {
 	for _, lead := range q.Leads {
 		f := q.follow(lead)
 		f.heading = lead.Heading
+		if lead.IsMinor {
+			f = f.brief()
+		}
 		findings = append(findings, f)
 	}
 	if q.Kind == contract.Liveness {

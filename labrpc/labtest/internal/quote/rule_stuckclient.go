@@ -148,6 +148,13 @@ func (q *quoter) retryLoop(w waiter, c *call) finding {
 		{step: decision, pinned: true, isLeaf: decision.isCondition()},
 		leaf(q.outermostLoop(w, f.step), rootDistance, contract.Say("the loop that retries")),
 	}
+	if c.caller.exists() {
+		for _, s := range q.stepsAfterReply(c) { // Any of them might have ended the loop.
+			if s.isDecision() && s.sameFunc(decision) {
+				f.related = append(f.related, leaf(s, guardDistance, contract.Message{}))
+			}
+		}
+	}
 	q.addCallers(&f)
 	return f
 }

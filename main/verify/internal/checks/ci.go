@@ -14,7 +14,7 @@ import (
 const (
 	// defaultBudget leaves a margin to CI's limit of 25 minutes for a step that takes longer than
 	// expected.
-	defaultBudget = 23 * time.Minute
+	defaultBudget = 24 * time.Minute
 	// recent is how much older than HEAD a commit may be and count as one of the latest.
 	recent = 24 * time.Hour
 )

@@ -17,14 +17,15 @@ import (
 var gate = []step{
 	command("test", 330, "make test EXCEPT='./raft ./kvraft ./shardctrler ./shardkv ./mr ./pow'"),
 	command("raft", 100, "go test ./raft -race").within("race-raft"),
-	command("kvraft", 50, "make race PKG=./kvraft").within("race-kvraft"),
-	command("shardctrler", 20, "make race PKG=./shardctrler").within("race-shardctrler"),
-	command("shardkv", 60, "make race PKG=./shardkv").within("race-shardkv-2"),
+	command("kvraft", 100, "make race PKG=./kvraft").within("race-kvraft"),
+	command("shardctrler", 35, "make race PKG=./shardctrler").within("race-shardctrler"),
+	command("shardkv", 125, "make race PKG=./shardkv").within("race-shardkv-2"),
 	command("mr", 40, "make race PKG=./mr").within("race-mr"),
-	command("pow", 40, "make race PKG=./pow").within("race-pow"),
+	command("pow", 50, "make race PKG=./pow").within("race-pow"),
 	command("today", 40, "make today"),
 	command("smoke", 50, "make smoke"),
-	command("buttons", 35, "make browser TESTFLAGS=-run=TestGate").within("browser-5"),
+	command("buttons", 35, "make browser TESTFLAGS=-run=TestGate", "main/verify/browser",
+		"labrpc", "main/lab").within("browser-5"),
 	command("lint", 110, "make lint lint-windows lint-darwin"),
 	command("lint-scripts", 20, "make lint-js lint-ci"),
 	command("names", 40, "make compat TESTFLAGS=-run=Names").within("compat"),
@@ -34,17 +35,21 @@ var gate = []step{
 	command("tours", 120, longTier+"go test -count=1 -timeout 60m ./main/lab/internal/cli "+
 		"-run='^TestTours$/^(raft|kvraft|shardctrler|shardkv|mr|pow)$'",
 		"labrpc", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow").within("cli-5"),
-	lint("6.5840", 5),
-	lint("verify/browser", 10),
-	lint("verify/compat", 5),
-	lint("verify/crash", 12),
-	lint("foreign", 15),
-	lint("kv", 12),
-	lint("kv/versus", 10),
-	lint("peers", 3),
-	lint("foreign/dragonboat", 55, "main/foreign/dragonboat"),
-	lint("mrbeam", 190, "main/mrbeam"),
+	lint("6.5840", 5, imported...),
+	lint("verify/browser", 10, imported...),
+	lint("verify/compat", 5, imported...),
+	lint("verify/crash", 12, imported...),
+	lint("foreign", 15, imported...),
+	lint("kv", 12, imported...),
+	lint("kv/versus", 10, imported...),
+	lint("peers", 3, imported...),
+	lint("foreign/dragonboat", 55),
+	lint("mrbeam", 190),
 }
+
+// imported has the folders whose changes may break a nested module.
+var imported = []string{"labgob", "labrpc", "raft", "kvraft", "shardctrler", "shardkv", "mr",
+	"pow", "main/internal", "main/lab", "main/verify", "go.mod"}
 
 // long has the other steps of CI. Each must fit into the time that the gate leaves.
 var long = inParts([]step{
@@ -127,7 +132,7 @@ var long = inParts([]step{
 			"Work/^(races|playground)", "Work/^(autograder|tours)"),
 	command("stalls", 180, "make stalls", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
 		"labrpc/loop", "main/lab/internal/build/instrument"),
-	command("compat", 420, "make compat", "main/verify/compat", "main/docs/reference/upgrading.md",
+	command("compat", 380, "make compat", "main/verify/compat", "main/docs/reference/upgrading.md",
 		"main/lab/internal/learn/skeleton", "main/examples", "labrpc/labtest/twophase"),
 	command("install", 340, "make check-install", "main/lab/install",
 		"main/lab/internal/build/bundle", "main/lab/internal/learn/handout",
@@ -140,9 +145,9 @@ var long = inParts([]step{
 	module("kv", 130, "main/kv", "labrpc/tcp", "main/internal/kvhost"),
 	driver("versus", 140, "main/kv"),
 	command("torture", 70, "make torture", "main/kv", "main/pow", "main/internal/torture"),
-	module("foreign-libraries", 420, "main/foreign", "raft/rafttest"),
+	module("foreign-libraries", 500, "main/foreign", "raft/rafttest").split("^TestRaft$"),
 	module("foreign-dragonboat", 350, "main/foreign", "raft/rafttest"),
-	module("beam", 420, "main/mrbeam", "mr/apps"),
+	module("beam", 600, "main/mrbeam", "mr/apps").split("^Test[A-J]"),
 	command("peers", 40, "cd main/peers && go test -race . && "+
 		"go test -race -modfile=etcd36.mod -tags=etcd36 .", "main/peers"),
 	command("anywhere-histories", 330, "make anywhere PLATFORMS=", "labgob", "labrpc"),
@@ -217,7 +222,7 @@ func command(name string, seconds int, command string, inputs ...string) step {
 // lint returns the step that lints a nested module.
 func lint(module string, seconds int, inputs ...string) step {
 	return command("lint-"+path.Base(module), seconds, "make lint-modules MODULES=main/"+module,
-		inputs...)
+		slices.Concat(inputs, []string{"main/" + module})...)
 }
 
 // vet returns the step that runs go vet for one of the Makefile's PLATFORMS.

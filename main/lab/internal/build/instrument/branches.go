@@ -33,8 +33,8 @@ func (f *file) entryNote(name string, pos token.Pos, params []ast.Expr) note {
 	return n
 }
 
-// noteControlFlow inserts the notes for a function literal, an if statement, a loop, a switch, or a
-// case of a select. It ignores other nodes.
+// noteControlFlow inserts the notes for a function literal, an if statement, a loop, a switch, or
+// a case of a select. It ignores other nodes.
 func (f *file) noteControlFlow(node ast.Node) {
 	switch node := node.(type) {
 	case *ast.FuncLit:
@@ -81,6 +81,9 @@ func (f *file) noteIf(s *ast.IfStmt) {
 	case checksUnexpectedError(s): // record the check only if the error occurs
 		f.insert(s.Body.Lbrace+1, f.emitNotes(n))
 	case f.isRecordedIf(s):
+		f.recordCondition(s.Cond, n)
+	case !f.isTrivialCondition(s.Cond): // The branch only logs, and may lack a return.
+		n.isMinor = true
 		f.recordCondition(s.Cond, n)
 	}
 }

@@ -78,9 +78,11 @@ const b = "R.B"
 func f() { e.Call("R.A", x, y); go e.Send(b, x); e.Go(m, x, y, z); c.Call(to, "R.C", x, y) }`))
 }
 
-// None of these names says what the code is for.
+// None of these names says what the code is for. A branch that only logs may lack a return, so its
+// condition is noted.
 func TestLoggingGetsNoNotes(t *testing.T) {
-	require.Equal(t, []string{"21 if ", "21 write role"}, noted(t, `package p
+	want := []string{"16 if ", "17 if ", "18 if ", "21 if ", "21 write role"}
+	require.Equal(t, want, noted(t, `package p
 import ("fmt"; "log"; "util")
 const level = 1
 var chatty = os.Getenv("V") != ""

@@ -409,3 +409,19 @@ func TestAnImpatientRunEndsAtAWaitingClient(t *testing.T) {
 		w.Sleep(time.Minute)
 	})
 }
+
+func TestAWrongAnswerShowsTheBranchThatNoOtherTook(t *testing.T) {
+	expect(t, "Careless", `
+		g1/0 wrote Data:
+		  s.Data[op.Key] = op.Value
+		g1/0 handled Careless of client/0:
+		  return Reply{"OK", s.Data[op.Key]}
+		  if s.Frozen {
+		client/0 took the reply of g1/0 to Careless:
+		  if ok && reply.Err == "OK" {
+		g1/0 took another branch than for earlier requests:
+		  if args.Seq < 0 {`, func(w world) {
+		w.do("client/0", write("Put", "k", "a"))
+		w.do("client/0", Args{Op: "Get", Key: "k", Shard: 1, Seq: -1})
+	})
+}
