@@ -1,5 +1,6 @@
-// Package mr is MapReduce (Dean and Ghemawat, OSDI'04) with the course's API. TOUR.md explains
-// it with excerpts of the code.
+// Package mr is MapReduce (Dean and Ghemawat, OSDI'04) with the course's API. Start a job with
+// [MakeCoordinator], and give your map and reduce functions to each [Worker]. TOUR.md explains it
+// with excerpts of the code.
 //
 // # A job, as in §3.1 and Figure 1
 //
@@ -45,9 +46,9 @@
 // power failures. So does the output of each task that a journal lists as completed. The
 // coordinator compares each reduce task's output with its checksum before and after it publishes
 // the file, and when it resumes the job. It repeats the task of a corrupt file. So it reads all
-// output twice, up to 64 files at once, while the workers go on. An empty output's checksum is that
-// of a worker which computes none, so it is compared only on resuming.
-// Intermediate files are verified block by block before Reduce sees any of their contents.
+// output twice, up to 64 files at once, while the workers go on. An empty output's checksum is
+// that of a worker which computes none, so it is compared only on resuming. Intermediate files are
+// verified block by block before Reduce sees any of their contents.
 //
 // Mistakes and broken disks: a worker serves one job, and the first worker fixes the job's app. If
 // a worker's disk hangs or replies don't reach it, another worker gets its task, too, after a

@@ -1,7 +1,7 @@
 // Package kvtest is a conformance suite for key/value services with the course's API: servers that
 // replicate a store, and clerks that put, append and get. Each scenario runs with many seeds in a
 // simulated world (package labtest), and a checker decides whether the results that concurrent
-// clients saw are linearizable.
+// clients saw are linearizable. To test yours, call [RunCourse] from a Go test.
 //
 // This test runs the suite against an implementation:
 //

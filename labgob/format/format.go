@@ -1,4 +1,5 @@
-// Package format, a part of each package that stores data, checks the versions of that data.
+// Package format protects data that you store. [CheckLayout] tells a test that a stored type has
+// changed, and [Check] refuses data that a newer version of your program has written.
 // main/docs/reference/formats.md lists the formats.
 package format
 

@@ -1,6 +1,6 @@
-// Package wal, a part of Raft, the ledger, MapReduce and the agreement protocols, is their
-// checksummed write-ahead log. They say what records mean and when to sync. This package frames
-// records, and has the rule for reading them after a crash:
+// Package wal is a checksummed write-ahead log for data that must survive a crash. Frame each
+// record with [Begin] and [End], and read the log with a [Scanner]. You decide what the records
+// mean and when to sync. After a crash, a log is read by this rule:
 //
 //   - A torn tail is cut and logged. It is what a crash leaves of appends that were not synced: a
 //     part of a record, zeros, or a part of a record and then zeros.

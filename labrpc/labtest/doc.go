@@ -1,4 +1,5 @@
-// Package labtest runs test suites for distributed systems in a simulated world.
+// Package labtest runs test suites for distributed systems in a simulated world. Use it to test a
+// protocol of your own under lost messages and crashes, with failures that repeat from a seed.
 //
 // A [Suite] is a named list of scenarios. A [Scenario] is a function of a [sim.World], which has
 // its own machines, network, disks and clock. The suite runs each scenario with many seeds, runs

@@ -1,4 +1,5 @@
-// Package powtest is a conformance suite for proof-of-work ledgers.
+// Package powtest is a conformance suite for proof-of-work ledgers. To test yours, call [Run] from
+// a Go test.
 //
 // It has three parts. The first runs against any longest-chain ledger, whatever its blocks,
 // messages and accounts look like: nodes mine, split, crash, rejoin and pay each other, and the
@@ -15,8 +16,8 @@
 //		})
 //	}
 //
-// A [Peer] has all that a node may want: connections to its peers, a disk, random numbers, a clock,
-// and the hash rate to mine with. Declare the abilities that methods don't show, such as
+// A [Peer] has all that a node may want: connections to its peers, a disk, random numbers, a
+// clock, and the hash rate to mine with. Declare the abilities that methods don't show, such as
 // [Persistence], with [labtest.Can]; the scenarios that need them are skipped otherwise. The tests
 // of internal/tinyledger are a whole example.
 //

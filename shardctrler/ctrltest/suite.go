@@ -1,5 +1,5 @@
 // Package ctrltest is the conformance suite of shard controllers: the course's scenarios and more,
-// over many seeds.
+// over many seeds. To test yours, call [RunCourse] from a Go test.
 //
 // Code that has the course's signatures needs one line:
 //

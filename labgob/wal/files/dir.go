@@ -1,4 +1,5 @@
-// Package files, a part of raftfiles, is a [6.824/labgob/wal.Disk] in a real directory.
+// Package files keeps a write-ahead log in a real directory. [Open] locks the directory, and
+// returns a [6.824/labgob/wal.Disk].
 //
 // What a Sync or a Replace has returned survives a power failure. Of the appends to a file since
 // the last Sync, all survive or none, so a log has no torn tail. Different files are independent:

@@ -16,16 +16,13 @@
 // -race, GOMAXPROCS and the load of the host. Four rules ensure this:
 //
 //   - The network's event loop, called the engine, drives the whole run. Deliveries, faults,
-//
-// timers and
-//
-//	  wake-ups are events in one queue, ordered by (time, key, sequence number).
-//	- After each event, the engine waits until every goroutine is blocked (synctest.Wait). The
-//	  event and all the work that it triggers form a step, and steps never overlap.
-//	- The actions of different goroutines within a step must commute. The network sorts a step's
-//	  messages before it draws their delays and losses, and the recorder sorts a step's reports
-//	  before it numbers, checks and hashes them.
-//	- Every random choice comes from a named stream with a single owner ([World.Rand]).
+//     timers and wake-ups are events in one queue, ordered by (time, key, sequence number).
+//   - After each event, the engine waits until every goroutine is blocked (synctest.Wait). The
+//     event and all the work that it triggers form a step, and steps never overlap.
+//   - The actions of different goroutines within a step must commute. The network sorts a step's
+//     messages before it draws their delays and losses, and the recorder sorts a step's reports
+//     before it numbers, checks and hashes them.
+//   - Every random choice comes from a named stream with a single owner ([World.Rand]).
 //
 // The code on the machines must be deterministic too. It must handle one event at a time, draw
 // random numbers from its own stream, and keep map iteration order out of messages, logs and

@@ -1,5 +1,5 @@
-// Package service is the server's half of the services on raft/rsm: the RPC handlers, which are in
-// this file, and their messages. Package clerk is the client's half.
+// Package service serves a state machine of yours on any network and disk: see [Start]. It is the
+// server's half of the services on raft/rsm. Package clerk is the client's half.
 //
 // [Start] runs a server on any network and disk, such as the simulator's. For TCP and real files,
 // use package [6.824/raft/replicated], which calls it.

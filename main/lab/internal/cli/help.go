@@ -15,7 +15,7 @@ func helpText() string {
 	newline := "\n" + strings.Repeat(" ", docColumn)
 
 	var text strings.Builder
-	text.WriteString("lab runs the test suites of 6.824.\n\n")
+	text.WriteString(helpHeader)
 	for _, cmd := range subcommands {
 		for _, line := range cmd.help {
 			example := "  lab " + cmd.name + " " + line.args
@@ -26,6 +26,16 @@ func helpText() string {
 	text.WriteString(helpFooter)
 	return text.String()
 }
+
+const helpHeader = `lab runs the test suites of 6.824. A learner needs three commands:
+
+  lab new raft1 ../myraft             begin a lab; lab new lists them all
+  lab run                             test your code, and name the next step
+  lab replay FILE                     run a failure again
+
+All commands:
+
+`
 
 const helpFooter = `
 A suite is a lab, such as raft, or the directory of a package whose tests run one, such

@@ -179,7 +179,8 @@ func (c *newModuleCommand) printCurriculum() {
   7  shardkv1  a sharded store
   8  pow       a proof-of-work ledger
 
-With the course's API of 2022, in place of 2 to 7: raft, kvraft, shardctrler, shardkv.
+Take these, unless your course has the API of 2022: then raft, kvraft, shardctrler
+and shardkv replace 2 to 7.
 For a protocol of your own: protocol. For a replicated service of your own: service.`))
 
 	example := "lab new raft1 ../myraft"
