@@ -35,7 +35,7 @@ type Names struct {
 // Selecting a test in n.OnlyLab is an error.
 func Main(m *testing.M, n Names) {
 	flag.Parse()
-	ofModule = n
+	ofModule, typedPattern = n, flag.Lookup("test.run").Value.String()
 	if err := n.rewriteRunFlag(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

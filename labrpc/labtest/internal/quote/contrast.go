@@ -40,22 +40,22 @@ func parting(failing, twin []step) (bad, good step) {
 	if len(twin) == 0 {
 		return step{}, step{}
 	}
-	lastOf := func(steps []step, note *stalls.Note) (last step) {
+	byNote := func(steps []step) map[*stalls.Note]step { // the last execution of each line
+		last := map[*stalls.Note]step{}
 		for _, s := range steps {
-			if s.Note == note {
-				last = s
-			}
+			last[s.Note] = s
 		}
 		return last
 	}
+	lastInFailing, lastInTwin := byNote(failing), byNote(twin)
 	inFailing, inTwin := branchesOf(failing), branchesOf(twin)
 	for _, s := range failing {
 		if s.isDecision() && !inTwin[branchOf(s)] {
-			return s, lastOf(twin, s.Note)
+			return s, lastInTwin[s.Note]
 		}
 	}
 	for _, s := range twin {
-		if last := lastOf(failing, s.Note); s.isDecision() && last.exists() &&
+		if last := lastInFailing[s.Note]; s.isDecision() && last.exists() &&
 			!inFailing[branchOf(s)] {
 			return last, s
 		}
@@ -63,13 +63,21 @@ func parting(failing, twin []step) (bad, good step) {
 	return step{}, step{}
 }
 
-// describeTwin says what the twin had at good, and what it then wrote that failing has not.
-func describeTwin(good step, failing, twin []step) contract.Message {
-	if !good.exists() {
+// describeTwin says what the twin had at good, and which fields it then set.
+func describeTwin(good step, fields ...string) contract.Message {
+	switch {
+	case !good.exists():
 		return contract.Message{}
+	case fields == nil:
+		return contract.Say("when it went well: %s", good.describeValues())
 	}
+	return contract.Say("when it went well: %s, and then it set %s", good.describeValues(),
+		strings.Join(fields, ", "))
+}
+
+// setOnlyByTwin returns the first few fields that twin has set after good, and failing has not.
+func setOnlyByTwin(good step, failing, twin []step) (names []string) {
 	const mostNames = 3
-	var names []string
 	for _, s := range twin {
 		isSameField := func(other step) bool { return other.setsField() && other.What == s.What }
 		isNew := s.index > good.index && s.setsField() && !slices.Contains(names, s.What)
@@ -77,12 +85,7 @@ func describeTwin(good step, failing, twin []step) contract.Message {
 			names = append(names, s.What)
 		}
 	}
-	values := good.describeValues()
-	if names == nil {
-		return contract.Say("when it went well: %s", values)
-	}
-	return contract.Say("when it went well: %s, and then it set %s", values,
-		strings.Join(names, ", "))
+	return names
 }
 
 // setsField reports whether s writes a field of the state, of a reply, or of another struct.
@@ -116,14 +119,16 @@ func (j *journal) contrastWait(wait step) finding {
 		}
 		rounds++
 		round := j.roundOf(start)
+		if slices.ContainsFunc(round, waker.sameLine) {
+			continue
+		}
 		bad, good := parting(round, twin)
-		wakes := slices.ContainsFunc(round, waker.sameLine)
-		if !bad.exists() || wakes {
+		if !bad.exists() {
 			continue
 		}
 		if count[branchOf(bad)]++; count[branchOf(bad)] == 1 {
 			partings = append(partings,
-				dep{step: bad, pinned: true, remark: describeTwin(good, round, nil)})
+				dep{step: bad, pinned: true, remark: describeTwin(good)})
 		}
 	}
 	if partings == nil {
@@ -171,20 +176,18 @@ func (j *journal) wakerOfTwin(wait step) step {
 	return step{}
 }
 
-// abandonedSend returns a finding for the receiver that has left a send behind: other sends on
-// that line were taken, but for this one the receiver had already ended its wait in another way.
+// abandonedSend returns a finding for a select that has given up on a channel before the only send
+// on it, which has been blocked ever since.
 func (q *quoter) abandonedSend() finding {
 	for _, send := range q.finalSteps {
-		if !send.isWait() || !send.isChannelSend() || q.At-send.At < stuckThreshold ||
-			q.isAbandonedReply(send) {
+		isBlocked := send.isWait() && send.isChannelSend() && q.At-send.At >= stuckThreshold
+		if !isBlocked || len(q.channelSends[send.Channel]) > 1 || q.isAbandonedReply(send) {
 			continue
 		}
 		wait := first(q.between(0, send.index),
 			func(s step) bool { return s.Channel == send.Channel && s.Task != send.Task })
 		resume := first(q.after(wait), step.isResume)
-		isLeft := !wait.isChannelSend() && resume.exists() && !resume.AfterCrash &&
-			!q.matchingSend(resume).exists()
-		if isLeft && send.Channel != 0 {
+		if resume.exists() && resume.index < send.index && wait.opName() == "select" {
 			return finding{step: resume, heading: contract.Say(
 				"%s stopped waiting here, so nobody receives what %s:%d sends",
 				resume.node(), send.File, send.Line)}.brief()

@@ -80,7 +80,7 @@ func (j *journal) follow(lead Lead) finding {
 
 	twin := j.stepsIn(lead.Twin)
 	bad, good := parting(steps, twin)
-	f := finding{step: bad, remark: describeTwin(good, steps, twin)}
+	f := finding{step: bad, remark: describeTwin(good, setOnlyByTwin(good, steps, twin)...)}
 	for _, s := range []step{latest(step.changesState), latest(step.isDecision),
 		first(slices.Values(steps), step.changesState), latest(step.setsField)} {
 		setIfEmpty(&f.step, s)

@@ -78,7 +78,8 @@ func (q *quoter) silentCall(waiters []waiter) finding {
 		}
 		isBusy := func(c *call) bool {
 			isUnanswered := c.returnedIndex == 0 && !c.failed
-			return (isUnanswered || q.age(c) < recentSpan) && q.sendStep(c).Op == last.Op
+			isRecent := q.age(c) < recentSpan || c.caller.exists() && q.At-c.caller.At < recentSpan
+			return (isUnanswered || isRecent) && q.sendStep(c).Op == last.Op
 		}
 		if lastCall(q.requests, isBusy) != nil {
 			return finding{}

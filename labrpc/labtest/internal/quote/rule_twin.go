@@ -13,7 +13,7 @@ import (
 // which were answered well. That is the first branch that none of them took, and the clerk's
 // return if that is not the value of the reply. If a handler lacks a return, for example:
 //
-//	kv/0 took another branch than for earlier requests:
+//	kv/0 took another branch than for the last requests:
 //	  if applied.Seq != op.Seq {    // 7 != 4; when it went well: 3 != 3: false
 var twinRule = rule{
 	name: "twin",
@@ -49,22 +49,23 @@ func (q *quoter) quoteTwin() {
 // newBranchOf returns a finding for the first condition of a call's handler that went the other
 // way for the latest operations that were answered before it.
 func (j *journal) newBranchOf(c *call) finding {
-	const mostTwins = 16
+	const mostTwins = 16 // of each method
 	var twins []step
-	count := 0
+	count := map[string]int{}
 	for _, other := range slices.Backward(j.requests) {
 		isEarlier := other.handler.exists() && other.repliedIndex < c.deliveredIndex
-		if isEarlier && fault.IsClient(other.From) && count < mostTwins && j.isFinalTry(other) {
+		if isEarlier && fault.IsClient(other.From) && count[other.Method] < mostTwins &&
+			j.isFinalTry(other) {
 			twins = append(j.stepsOfHandler(other), twins...)
-			count++
+			count[other.Method]++
 		}
 	}
 	taken := branchesOf(twins)
 	for _, s := range j.stepsOfHandler(c) {
 		if s.isCondition() && !taken[branchOf(s)] && taken[branch{s.Note, !s.True}] {
 			good := twins[slices.IndexFunc(twins, func(t step) bool { return t.Note == s.Note })]
-			return finding{step: s, remark: describeTwin(good, nil, nil),
-				heading: contract.Say("%s took another branch than for earlier requests", c.To)}
+			return finding{step: s, remark: describeTwin(good),
+				heading: contract.Say("%s took another branch than for the last requests", c.To)}
 		}
 	}
 	return finding{}

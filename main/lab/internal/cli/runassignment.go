@@ -41,7 +41,7 @@ func (a *assignment) includes(job runner.Job) bool {
 // run runs the steps, beginning where the last run has left the learner.
 func (a *assignment) run(ctx context.Context, jobs []runner.Job,
 	opts runner.Options) ([]*runner.Tally, error) {
-	last := steps.Memory{Position: lastrun.Step(a.cacheKey()), FailedSeed: lastrun.FailedSeed}
+	last := steps.Memory{Steps: lastrun.LoadSteps(a.cacheKey()), FailedSeed: lastrun.FailedSeed}
 	return a.progress.Run(ctx, jobs, a.includes, last, opts)
 }
 
@@ -110,7 +110,7 @@ func (r *runCommand) formatNextStep(verdict *report.Verdict) string {
 	}
 	if !verdict.Interrupted {
 		// Without the record, the next run only takes longer.
-		_ = lastrun.RecordStep(r.assignment.cacheKey(), progress.Position())
+		_ = lastrun.RecordSteps(r.assignment.cacheKey(), progress.Record())
 	}
 
 	return report.Capture(r.out, func(out screen.Screen) {

@@ -181,3 +181,25 @@ func TestIndicesChangeNeitherTypesNorTheOrderOfEvaluation(t *testing.T) {
 		assert.Equal(t, wrapped, strings.Contains(instrumented(t, source), ".Index("), code)
 	}
 }
+
+func TestValuesThatWouldBeWrongAreLeftOut(t *testing.T) {
+	for body, hasValues := range map[string]bool{
+		"x := s.n + 1; s.f(x); return 0": true,
+		"x := s.n + 1; x = 2; return 0":  false, // Go must still refuse it.
+		"s.m[n] = 1; return 0":           true,
+		"s.m[len(s.m)] = 1; return 0":    false,
+		"s.m[s.n] = s.next(); return 0":  false,
+		"go s.next(); return s.n + 1":    true,
+		"go s.next(); return 1 + s.f(n)": false,
+	} {
+		changed, err := Package(map[string][]byte{"p.go": []byte(`package p
+type S struct { n int; m map[int]int }
+func (s *S) f(n int) int { ` + body + ` }
+func (s *S) next() int { s.n++; return 0 }`)}, nil, Values)
+		require.NoError(t, err)
+		line := strings.Split(string(changed["p.go"]), "func (s *S) f(")[1]
+		line, _, _ = strings.Cut(line, "\n")
+		found := strings.Contains(line, ".Wrote(") || strings.Contains(line, ".Value(")
+		assert.Equal(t, hasValues, found, line)
+	}
+}

@@ -50,6 +50,9 @@ func (f *file) conditionPattern(cond ast.Expr) (p pattern) {
 
 // resultsPattern returns the pattern of a return statement.
 func (f *file) resultsPattern(s *ast.ReturnStmt) (p pattern) {
+	if f.mayRecurse(s, map[*ast.FuncDecl]bool{}) {
+		return pattern{} // The inner calls would overwrite the values.
+	}
 	for i, result := range s.Results {
 		_, isTuple := f.typeOf(result).(*types.Tuple)
 		isUnknown := f.typeOf(result) == types.Typ[types.Invalid]
@@ -67,6 +70,22 @@ func (f *file) resultsPattern(s *ast.ReturnStmt) (p pattern) {
 		}
 	}
 	return p
+}
+
+// mayRecurse reports whether n may call the current function, other than through those in seen.
+func (f *file) mayRecurse(n ast.Node, seen map[*ast.FuncDecl]bool) bool {
+	return containsNode(n, func(n ast.Node) bool {
+		call, isCall := n.(*ast.CallExpr)
+		if !isCall {
+			return false
+		}
+		fn, isKnown := f.staticCallee(call)
+		if !isKnown || seen[fn.FuncDecl] {
+			return false
+		}
+		seen[fn.FuncDecl] = true
+		return fn.FuncDecl == f.fn || f.mayRecurse(fn.Body, seen)
+	})
 }
 
 // isLogical reports whether x is a comparison, or has the operator &&, || or !.
@@ -229,7 +248,8 @@ func (f *file) targetPattern(w write, s ast.Node) (p pattern) {
 	isNew := is[*ast.CompositeLit](rootOf(w.value)) || is[*ast.FuncLit](w.value)
 	if w.isIndirect || isNew || f.variableOf(rootOf(w.target)) == nil ||
 		!f.isShown(f.typeOf(w.target)) ||
-		containsNode(w.target, isCall) || containsNode(w.target, isAssigned) {
+		containsNode(w.target, isCall) || containsNode(w.target, isAssigned) ||
+		f.mayChangeIndex(w.target, s) || f.isNeverRead(w.target) {
 		return pattern{}
 	}
 
@@ -249,6 +269,52 @@ func (f *file) targetPattern(w write, s ast.Node) (p pattern) {
 		}
 	}
 	return p
+}
+
+// mayChangeIndex reports whether the statement s may change an index of its own target, as
+// m[len(m)] = x and tasks[c.next] = c.allocate() do.
+func (f *file) mayChangeIndex(target ast.Expr, s ast.Node) bool {
+	return containsNode(target, func(n ast.Node) bool {
+		element, ok := n.(*ast.IndexExpr)
+		if !ok {
+			return false
+		}
+		isContainer := func(n ast.Node) bool {
+			id, ok := n.(*ast.Ident)
+			return ok && id.Name == lastName(element.X)
+		}
+		return containsNode(element.Index, isContainer) ||
+			containsNode(element.Index, is[*ast.SelectorExpr]) && f.hasEffectAfter(s.Pos(), s)
+	})
+}
+
+// isNeverRead reports whether x is a variable that the current function only assigns to. Go
+// refuses such a local variable, and must still do so in instrumented code.
+func (f *file) isNeverRead(x ast.Expr) bool {
+	id, isName := ast.Unparen(x).(*ast.Ident)
+	if !isName {
+		return false
+	}
+	isTarget := map[ast.Node]bool{}
+	for n := range ast.Preorder(f.fn) {
+		var targets []ast.Expr
+		switch n := n.(type) {
+		case *ast.AssignStmt:
+			targets = n.Lhs
+		case *ast.RangeStmt:
+			targets = []ast.Expr{n.Key, n.Value}
+		case *ast.IncDecStmt:
+			targets = []ast.Expr{n.X}
+		case *ast.Ident:
+			if f.info.Uses[n] == f.info.ObjectOf(id) && !isTarget[n] {
+				return false
+			}
+		}
+		for _, target := range targets {
+			isTarget[ast.Unparen(target)] = true
+		}
+	}
+	return true
 }
 
 // look returns the source of the function that reads the operands of a write.

@@ -7,6 +7,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/lab/internal/learn/skeleton"
+	"6.824/main/lab/internal/run/lastrun"
 	"6.824/main/lab/internal/run/runner"
 )
 
@@ -42,16 +43,21 @@ func (s *step) needsJob(job runner.Job) bool {
 
 // Memory is what the previous run has left behind.
 type Memory struct {
-	Position   int                    // its [Progress.Position]
+	lastrun.Steps
 	FailedSeed func(runner.Job) int64 // a seed that failed in it, or 0
 }
 
-// Position returns the number of steps that come before the one to work on.
-func (p *Progress) Position() int {
-	if next := p.nextStep(); next != nil {
-		return slices.Index(p.steps, next)
+// Record returns what the next run needs to know about the steps.
+func (p *Progress) Record() lastrun.Steps {
+	record := lastrun.Steps{Position: len(p.steps)}
+	for i, s := range p.steps {
+		if s.state == passed || s.state == passedBefore {
+			record.Green = append(record.Green, i)
+		} else if s == p.nextStep() {
+			record.Position = i
+		}
 	}
-	return len(p.steps)
+	return record
 }
 
 // Run runs the jobs of [Progress.Plan] step by step, and sets the state of each step. It begins
@@ -67,8 +73,10 @@ func (p *Progress) Run(ctx context.Context, plan []runner.Job, inAssignment func
 	if i := slices.IndexFunc(p.steps[:position], (*step).needsUnimplementedFeature); i >= 0 {
 		position = i // The learner has taken a feature out again.
 	}
-	for _, s := range p.steps[:position] {
-		s.state = passedBefore
+	for i, s := range p.steps {
+		if slices.Contains(last.Green, i) && !s.needsUnimplementedFeature() {
+			s.state = passedBefore
+		}
 	}
 
 	if position == len(p.steps) || !p.steps[position].needsUnimplementedFeature() {

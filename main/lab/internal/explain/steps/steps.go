@@ -151,10 +151,10 @@ func (p *Progress) nextStep() *step {
 	if s := p.firstStepIn(failed); s != nil {
 		return s
 	}
-	if s := p.firstStepIn(notRun, unimplemented, passedBefore); s != nil {
+	if s := p.firstStepIn(notRun, unimplemented); s != nil {
 		return s
 	}
-	return p.firstStepIn(inconclusive)
+	return p.firstStepIn(inconclusive, passedBefore)
 }
 
 // firstStepIn returns the first step that is in one of the given states, or nil.

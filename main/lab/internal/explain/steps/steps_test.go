@@ -13,6 +13,7 @@ import (
 	"6.824/labrpc/labtest/syllabus"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/learn/skeleton"
+	"6.824/main/lab/internal/run/lastrun"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
 	"6.824/main/lab/internal/run/testbin/fakebin"
@@ -83,6 +84,10 @@ func resume(t *testing.T, last Memory, change func(*testbin.Scenario),
 	return strings.TrimSpace(reported), out.String()
 }
 
+func greenBefore(position int) lastrun.Steps {
+	return lastrun.Steps{Position: position, Green: []int{0, 1, 2, 3, 4}[:position]}
+}
+
 func written(*testbin.Scenario) {}
 
 func withoutLog(sc *testbin.Scenario) {
@@ -109,7 +114,7 @@ Next: part 3A, step 2 of 3: Replace
 }
 
 func TestRunBeginsWhereTheLastOneEnded(t *testing.T) {
-	last := Memory{Position: 3, FailedSeed: func(job runner.Job) int64 {
+	last := Memory{Steps: greenBefore(3), FailedSeed: func(job runner.Job) int64 {
 		if job.Scenario.Name == "TestLog2B" {
 			return 1
 		}
@@ -119,8 +124,14 @@ func TestRunBeginsWhereTheLastOneEnded(t *testing.T) {
 	require.Equal(t, "TestLog2B", reported)
 	require.Contains(t, text, "Green last time: 3A   Red: 3B\n")
 
-	_, text = resume(t, Memory{Position: 1, FailedSeed: last.FailedSeed}, written, "TestOne2A")
+	_, text = resume(t, Memory{Steps: greenBefore(1), FailedSeed: last.FailedSeed}, written,
+		"TestOne2A")
 	require.Contains(t, text, "Green: 3A (step 2)   Red: 3A (step 1)\n")
+
+	partly := last
+	partly.Green = []int{0}
+	_, text = resume(t, partly, written, "TestLog2B")
+	require.Contains(t, text, "Green last time: 3A (step 1)   Red: 3B\n")
 
 	_, text = resume(t, last, written)
 	require.Contains(t, text, "All parts are green.")
@@ -130,11 +141,11 @@ func TestRunBeginsWhereTheLastOneEnded(t *testing.T) {
 }
 
 func TestFinishedModuleTriesOneSeedOfEverythingFirst(t *testing.T) {
-	reported, text := resume(t, Memory{Position: 5}, written, "TestLog2B")
+	reported, text := resume(t, Memory{Steps: greenBefore(5)}, written, "TestLog2B")
 	require.Equal(t, "TestLog2B", reported)
 	require.Contains(t, text, "Green last time: 3A, networks   Red: 3B\n")
 
-	_, text = resume(t, Memory{Position: 5}, written)
+	_, text = resume(t, Memory{Steps: greenBefore(5)}, written)
 	require.Contains(t, text, "All parts are green.")
 }
 

@@ -419,7 +419,7 @@ func TestAWrongAnswerShowsTheBranchThatNoOtherTook(t *testing.T) {
 		  if s.Frozen {
 		client/0 took the reply of g1/0 to Careless:
 		  if ok && reply.Err == "OK" {
-		g1/0 took another branch than for earlier requests:
+		g1/0 took another branch than for the last requests:
 		  if args.Seq < 0 {`, func(w world) {
 		w.do("client/0", write("Put", "k", "a"))
 		w.do("client/0", Args{Op: "Get", Key: "k", Shard: 1, Seq: -1})
