@@ -12,11 +12,14 @@ import (
 	"6.824/raft/rsm/service"
 )
 
-// Only a leader talks to the controller and to other groups. If the leader is cut off from them but
-// not from its followers, Raft keeps that leader, and the group is stuck. So a leader that makes no
-// progress probes the controller or the groups that it waits for. If its own probe fails and a
-// follower's probe succeeds, it transfers leadership to that follower. If the followers' probes
-// fail, too, it stays the leader.
+// Only a leader talks to the controller and to other groups. If the leader is cut off from them
+// but not from its followers, Raft keeps that leader, and the group is stuck. So a leader that
+// makes no progress probes the controller or the groups that it waits for. If its own probe fails
+// and a follower's probe succeeds, it transfers leadership to that follower. If the followers'
+// probes fail, too, it stays the leader.
+//
+// The probe tests only the leader's own calls. If the sending group can't call the leader, the
+// shard does not arrive, and the leader keeps its role.
 
 const (
 	// stuckInterval is how often a leader checks its progress. It is not a multiple of the other

@@ -6,6 +6,8 @@ package wal
 // Having read them proves nothing: a process that is killed between an append and its sync leaves
 // records in the operating system's cache. Its successor must call [SyncFile], or replace the
 // file, before it acts on them.
+//
+// Simulated runs don't test this, because whatever survives a simulated crash is durable.
 func Durable(d Disk, file string, size int) bool {
 	known, ok := d.(interface{ DurableSize(file string) int })
 	return size == 0 || ok && known.DurableSize(file) >= size

@@ -10,6 +10,8 @@ import (
 )
 
 const (
+	// If the format changes, raise the version of mr's journal too. Otherwise an older worker
+	// would mistake the new output for a torn file.
 	magic     = "6.824mr2"
 	entrySize = 8 + 8 + 4
 	tailSize  = 4 + 4 + len(magic)

@@ -1,8 +1,8 @@
 // Package stall is called by the code that the lab command instruments. It is public only so that
 // such code can import it. In a simulation, code takes no time, so nothing would ever happen
 // between a server's Unlock and its next Lock. The command therefore inserts sites, at which a
-// goroutine may stall (be descheduled for some virtual time). See main/docs/reference/stalls.md.
-// This package is not a stable API.
+// goroutine may stall (be descheduled for some virtual time). See "Stalls" in
+// main/docs/reference/determinism.md. This package is not a stable API.
 package stall
 
 import (

@@ -1,7 +1,7 @@
 package report
 
 // This file has the words of the comparison. A claim about a real system needs one of the sources
-// that [comparisonSources] names. The README of the command repeats the claims in short.
+// that [comparisonSources] names.
 
 var (
 	comparisonTitle = text{"Five ways to agree", "达成共识的五种办法"}

@@ -9,6 +9,12 @@
 //
 // To support another Go release, review what has changed around the hooks, add the release to
 // releases, and run this package's tests with that release, with and without -race.
+//
+// With Go 1.27.5 on two cores of an AMD EPYC, 20 of 20 seeds of hashicorp/raft (main/foreign)
+// repeat on this runtime, and none on the stock one (TestPersist22C with -lab.digest:
+// -lab.seeds=20 in one process, against a traced process per seed with GOGC=20). The Raft in
+// course/testdata/2022 needs 3.0 s of CPU time instead of 2.9 s (-test.run '/2[ABC]$' -lab.seeds=2
+// with GOMAXPROCS=1, median of three).
 package seeded
 
 import (

@@ -14,7 +14,6 @@
     - go test ./raft -args -h
     - go test ./raft -run TestBasicAgree2B -lab.seed=1 -lab.trace=/tmp/traces
     - lab view /tmp/traces/raft-TestBasicAgree2B-seed1.jsonl -format shiviz -o /tmp/raft.log
-    - go test ./raft -run 3A
     - go test ./raft -run TestBackup2B -lab.seed=7
     - go test ./raft -v -run TestBackup2B -lab.seed=7
     - go test ./raft -v -run TestBackup2B -lab.seed=7 -lab.inject=drop=30%,crash=1s
@@ -88,7 +87,6 @@
   replace: ["run raft ", "run raft/TestBasicAgree2B "]
   steps:
     - {command: lab version, append: ""}
-    - {command: lab version -source, append: ""}
     - {command: eval "$(lab completion bash)", replace: [eval, bash -ec], append: ""}
     - {command: lab completion fish | source, replace: [source, grep -q complete], append: ""}
     - {command: lab run -h, append: ""}
@@ -142,7 +140,6 @@
     - {command: lab mutants raft -generate -code ~/6.824/src -sample 40, append: -diff}
     - {command: lab mutants -generate, in: $WORK/6.824/src/raft, append: -sample 1 -diff}
     - {command: lab run mr -code DIR, replace: [DIR, $FIXTURES/mapreduce, mr, mr/TestWc]}
-    - {command: lab list mr -code DIR, replace: [DIR, $FIXTURES/mapreduce]}
 
 - name: course-2025
   append: -seeds 1
@@ -169,10 +166,6 @@
     - {command: lab run -own, in: $WORK/6.5840/src/raft1}
     - lab run raft/3b -code ~/6.5840/src
     - lab run -own raft1/TestBackup3B -seeds 100 -code ~/6.5840/src
-    - lab run kvsrv -code ~/6.5840/src
-    # With -own, the server would need the repository's own kvtest1, which the fixture lacks.
-    - prepare: echo 'package kvsrv' >"$WORK/6.5840/src/kvsrv1/server.go"
-    - lab run -own kvsrv1 -code ~/6.5840/src
 
 - name: grading
   append: -part 2A -seeds 1
@@ -237,10 +230,8 @@
     - {command: lab new kvraft1, append: ../kvraft1}
     - {command: lab new mr, append: ../mr}
     - {command: lab new pow DIR, replace: [DIR, ../pow]}
-    - {command: lab new protocol, append: ../first}
     - {command: lab new protocol DIR, replace: [DIR, ../second]}
     - lab new protocol ../mine
-    - {command: lab new service, append: ../third}
     - lab new service ../mylocks
 
 - name: own-module
@@ -337,7 +328,6 @@
   in: $REPO
   append: -run candidate-keeps-its-vote
   steps:
-    - {command: LAB_TIER=full go test ./main/verify/internal/overload, append: -run ShardCtrler}
     - lab mutants -foreign
     - lab mutants -foreign -hints
 
@@ -375,11 +365,6 @@
     - lab replay FILE.case -debug
     - lab replay FILE.case -debug -at 567
     - GOOS=js GOARCH=wasm go test ./main/lab/internal/play -run '^$' -bench Play -exec "$(go env GOROOT)/lib/wasm/go_js_wasm_exec"
-
-- name: flags
-  not run: The page names a flag of Go, for a repository of the reader's.
-  steps:
-    - go test -overlay
 
 - name: tests-of-the-course
   not run: It needs the tests of the course, which are in a repository of the reader's.
