@@ -75,7 +75,7 @@ func TestStoriesOfTheCoursesChecks(t *testing.T) {
 	for _, c := range []struct{ test, file, from, to, line, want string }{
 		{"TestJobCount", "coordinator", "n := c.first(idle)",
 			"n := c.first(idle)\nif n < 0 && c.phase == Map {\nn = c.first(running)\n}",
-			"if n < 0 && c.phase == Map {  // true", `calls Map for pg-\w+\.txt again`},
+			"if n < 0 && c.phase == Map {", `(?s)calls Map for pg-\w+\.txt again.*// -1 < 0 && `},
 		{"TestJobCount", "worker", `"%v %v\n"`, `"%v:%v\n"`, "Fprintf(", `last to change mr-out-`},
 		{"TestReduceParallel", "coordinator", "if n < 0 {",
 			"if n < 0 || c.phase == Reduce && c.first(running) >= 0 {",

@@ -24,7 +24,7 @@ func TestRulesQuoteTheLines(t *testing.T) {
 			"n := len(rf.log)\nrf.log = append(rf.log[:i-rf.base], args.Entries[k:]...)\n" +
 				"if len(rf.log) != n { rf.persist() }",
 			[]string{"an entry is stored before it is acknowledged",
-				"len(rf.log) != n { rf.persist() }  // false",
+				"len(rf.log) != n { rf.persist() }  // 52 != 52: false",
 				"rf.log = append(rf.log[:i-rf.base], args", "The log is not saved"}},
 		"a snapshot is saved after its log": {"TestSnapshotInstall2D",
 			"rf.trim(args.LastIncludedIndex, args.LastIncludedTerm, args.Data)",
