@@ -65,13 +65,17 @@ func parting(failing, twin []step) (bad, good step) {
 
 // describeTwin says what the twin had at good, and which fields it then set.
 func describeTwin(good step, fields ...string) contract.Message {
-	switch {
-	case !good.exists():
+	if !good.exists() {
 		return contract.Message{}
-	case fields == nil:
-		return contract.Say("when it went well: %s", good.describeValues())
 	}
-	return contract.Say("when it went well: %s, and then it set %s", good.describeValues(),
+	outcome := contract.Say("%t", good.True)
+	if operands := good.operandsText(); operands != "" {
+		outcome = contract.Say("%s (%s)", outcome, contract.Verbatim(operands))
+	}
+	if fields == nil {
+		return contract.Say("but %s when it went well", outcome)
+	}
+	return contract.Say("but %s when it went well, and then it set %s", outcome,
 		strings.Join(fields, ", "))
 }
 

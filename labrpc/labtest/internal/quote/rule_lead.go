@@ -29,7 +29,7 @@ type Lead struct {
 // involves files and processes. If a coordinator gives a worker no task, for example:
 //
 //	the coordinator answered Ask of worker/1:
-//	  if i := pick(c.tasks); i >= 0 {    // -1 >= 0: false; when it went well: 3 >= 0
+//	  if i := pick(c.tasks); i >= 0 {    // -1 >= 0: false; but true (3 >= 0) when it went well
 //	  t.state = running                  // last write to state: 0 → 1, in pick
 var leadRule = rule{
 	name:    "lead",

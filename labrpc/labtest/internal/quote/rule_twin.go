@@ -14,7 +14,7 @@ import (
 // return if that is not the value of the reply. If a handler lacks a return, for example:
 //
 //	kv/0 took another branch than for the last requests:
-//	  if applied.Seq != op.Seq {    // 7 != 4; when it went well: 3 != 3: false
+//	  if applied.Seq != op.Seq {    // 7 != 4; but false (3 != 3) when it went well
 var twinRule = rule{
 	name: "twin",
 	applies: func(q *quoter) bool {

@@ -169,7 +169,7 @@ func (r *runCommand) canLimitRaceDetector() bool {
 
 // newFailureAnnouncer returns a function that tells the user of a failure while the seeds still
 // run. The progress line names the first failure. With -v, a line is also printed for each check
-// that fails. A learner always gets the first of these lines.
+// that fails. A learner is told of the first one in any case.
 func (r *runCommand) newFailureAnnouncer(ctx context.Context, status *seedProgress,
 	meter *progress.Meter) func(runner.Job, runner.Failure) {
 	announced := map[string]bool{}
@@ -184,8 +184,10 @@ func (r *runCommand) newFailureAnnouncer(ctx context.Context, status *seedProgre
 		if len(announced) == 1 {
 			status.setFirstFailure(cmp.Or(failure.Headline, job.Scenario.Name))
 		}
-		if r.verbose || r.assignment != nil && len(announced) == 1 {
-			notice := report.Announcement(r.out, job, &failure)
+		if r.verbose {
+			meter.Say("%s", report.Announcement(r.out, job, &failure))
+		} else if r.assignment != nil && len(announced) == 1 {
+			notice := r.out.Say("%s is red; its report follows", job.Scenario.Name)
 			meter.Say("%s", notice)
 			r.earlyNotices += notice + "\n"
 		}

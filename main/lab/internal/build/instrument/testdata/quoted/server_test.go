@@ -422,7 +422,7 @@ func TestAWaitPartsFromOneThatWasWoken(t *testing.T) {
 		box/a waits :
 		a.N = <-done
 		such a wait ends at server.go, but box/a has since gone another way:
-		if j.n == 0 { // 0 == 0; when it went well: 5 == 0: false`, func(w world) {
+		if j.n == 0 { // 0 == 0; but false (5 == 0) when it went well`, func(w world) {
 		w.on("box/a", (*Box).Serve)
 		for _, n := range []int{5, 0} {
 			w.on("box/a", func(b *Box) { b.Ask(n, new(Answer)) })
@@ -435,7 +435,8 @@ func TestAWaitPartsFromOneThatWasWoken(t *testing.T) {
 func TestALeadPartsFromItsTwin(t *testing.T) {
 	expect(t, `
 		refused:
-		if b.taken < b.limit { // 1 < 1: false; when it went well: 0 < 1, and then it set taken, N
+		if b.taken < b.limit { // 1 < 1: false; `+
+		`but true (0 < 1) when it went well, and then it set taken, N
 		b.taken = n // last write to taken: 0 → 1
 		b.limit = (size + 1) / 2 // last write to limit: 0 → 1`, func(w world) {
 		grant := func(n int, hasEffect bool) sim.Span {
