@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"errors"
 	"io"
 	"os"
 	"os/exec"
@@ -166,6 +167,10 @@ func TestClosedPipeCleansUp(t *testing.T) {
 	require.NoError(t, cmd.Process.Signal(syscall.SIGPIPE)) // as its next line would
 	cmd.Wait()
 	require.Positive(t, cmd.ProcessState.ExitCode(), "it ended by itself")
+	cases, _ := filepath.Glob(filepath.Join(tmp, "lab.trace-*", "*", "*.case"))
+	for _, file := range cases { // The failure's case is meant to stay.
+		require.NoError(t, errors.Join(os.Remove(file), os.Remove(filepath.Dir(file))))
+	}
 	requireCleanedUp(t, tmp)
 }
 

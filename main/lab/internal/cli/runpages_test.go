@@ -143,3 +143,24 @@ func TestFaultsOfMapReduceFallIntoTheJob(t *testing.T) {
 	require.Less(t, lastCrash.At, lastReport.At)
 	require.Less(t, events[len(events)-1].At, 2*lastReport.At, "the job must fill the plot")
 }
+
+// A request may be refused by several servers before one executes it.
+func TestLatencyOfSubmitIncludesItsRetries(t *testing.T) {
+	tier.Long(t, buildsCode)
+	out, _ := onCode(t, command.Success, "", "run", "rsm/TestBasic4A", "-seed=1",
+		"-inject=crash=leader/1s", "-page", t.TempDir())
+	var longest time.Duration
+	calledAt := map[string]time.Duration{}
+	for _, e := range traceBeside(t, pageIn(t, out)).Events {
+		switch e.Kind {
+		case trace.KindInvoke:
+			calledAt[e.Node] = e.At
+		case trace.KindReturn:
+			longest = max(longest, e.At-calledAt[e.Node])
+		}
+	}
+	worst, err := time.ParseDuration(regexp.MustCompile(`worst ([\d.]+\w+)`).
+		FindStringSubmatch(out)[1])
+	require.NoError(t, err)
+	require.InEpsilon(t, longest, worst, 0.05)
+}

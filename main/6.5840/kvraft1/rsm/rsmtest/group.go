@@ -224,8 +224,6 @@ func (g *Group) submit(asked *replica, r request) (rpc.Err, any) {
 		}
 	}
 	if err == rpc.OK {
-		answered := g.TimeOperation(sim.OperationsAnswered, began)
-		answered()
 		g.mu.Lock()
 		defer g.mu.Unlock()
 		g.term = max(g.term, term)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"6.5840/kvsrv1/rpc"
+
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -44,9 +45,16 @@ func (c *client) calls(what requestArg) (returned func(n int, ok bool)) {
 	c.g.Asks("submit", c.name(), what)()
 	id := uint64(c.seq)
 	c.g.Record(sim.Event{Kind: trace.KindInvoke, Node: c.name(), N: id, State: "Submit"})
+	began := c.g.Now()
+	// The figures leave out a request that may end in a refusal, unless it succeeds.
+	answered := func() { c.g.TimeOperation(sim.OperationsAnswered, began)() }
+	if !what.Once {
+		answered = c.g.TimeOperation(sim.OperationsAnswered, began)
+	}
 	return func(n int, ok bool) {
 		answer := string(rpc.ErrWrongLeader)
 		if ok {
+			answered()
 			answer = fmt.Sprintf("OK, number %d", n)
 		}
 		c.g.Record(sim.Event{Kind: trace.KindReturn, Node: c.name(), N: id, State: answer})

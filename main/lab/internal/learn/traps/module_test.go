@@ -137,7 +137,8 @@ func (m module) follow(t *testing.T, plan []runner.Job, opt runner.Options,
 		}
 	}
 	progress := steps.New(m.parts, m.scenarios)
-	tallies, err := progress.Run(ctx, plan, func(runner.Job) bool { return true }, opt)
+	firstRun := steps.Memory{FailedSeed: func(runner.Job) int64 { return 0 }}
+	tallies, err := progress.Run(ctx, plan, func(runner.Job) bool { return true }, firstRun, opt)
 	if ctx.Err() == nil {
 		require.NoError(t, err)
 	}
