@@ -73,14 +73,12 @@ func TestCasesThatAreNone(t *testing.T) {
 		"{":              "line 1: not JSON",
 		`{"case":"toy"}`: `line 1: the first line must be {"case":"suite/scenario",…}, not "toy"`,
 		`{"case":"a/b"}`: `line 1: "check" is missing`,
-		`{"case":"a/b","check":"c","played":true}`:          `line 1: a case that is "played" needs "until"`,
-		`{"case":"a/b","check":"c","until":"soon"}`:         `line 1: "until" must be a time such as "2.5s", not "soon"`,
-		`{"case":"a/b","check":"c","whole":true,"nodes":1}`: `takes its settings from its seed`,
-		`{"case":"a/b","check":"c","whole":true}` + "\n{}":  `line 2: a case that is "whole" has no`,
-		`{"case":"a/b","check":"c","nodes":-1}`:             `line 1: "nodes" can't be negative`,
-		`{"case":"a/b","check":"c","sizes":{"a":1,"b":0}}`:  `line 1: "sizes": "b" must be at least 1, not 0`,
-		`{"case":"a/b","check":"c","seeed":1}`:              `line 1: unknown field "seeed"`,
-		`{"at":"1s","kind":"pause","nodes":["a"]}`:          `line 1: unknown field "at"`,
+		`{"case":"a/b","check":"c","played":true}`:         `line 1: a case that is "played" needs "until"`,
+		`{"case":"a/b","check":"c","until":"soon"}`:        `line 1: "until" must be a time such as "2.5s", not "soon"`,
+		`{"case":"a/b","check":"c","nodes":-1}`:            `line 1: "nodes" can't be negative`,
+		`{"case":"a/b","check":"c","sizes":{"a":1,"b":0}}`: `line 1: "sizes": "b" must be at least 1, not 0`,
+		`{"case":"a/b","check":"c","seeed":1}`:             `line 1: unknown field "seeed"`,
+		`{"at":"1s","kind":"pause","nodes":["a"]}`:         `line 1: unknown field "at"`,
 		"# x\n" + head + "\n" +
 			head: "line 3: a file holds one case",
 		head + "\n\n" +
@@ -93,6 +91,10 @@ func TestCasesThatAreNone(t *testing.T) {
 			`{"at":"1s","op":""}`: `line 2: an operation needs "op"`,
 		head + "\n" +
 			`{"at":"1s","op":"put","whom":"n"}`: `line 2: unknown field "whom"`,
+		`{"case":"a/b","check":"c",` +
+			`"whole":true,"nodes":1}`: `takes its settings from its seed`,
+		`{"case":"a/b","check":"c","whole":true}` +
+			"\n{}": `line 2: a case that is "whole" has no`,
 		head + "\nnonsense": "line 2: not JSON",
 		`{"case":"a/b","check":"c"}` + "\n" +
 			`{"at":"1s","op":"put"}`: `line 2: only a case that is "played" has operations`,

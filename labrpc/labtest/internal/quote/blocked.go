@@ -198,3 +198,23 @@ func (q *quoter) blockedInFunc() finding {
 	}
 	return finding{}
 }
+
+// abandonedSend returns a finding for a select that has given up on a channel before the only send
+// on it, which has been blocked ever since.
+func (q *quoter) abandonedSend() finding {
+	for _, send := range q.finalSteps {
+		isBlocked := send.isWait() && send.isChannelSend() && q.At-send.At >= stuckThreshold
+		if !isBlocked || len(q.channelSends[send.Channel]) > 1 || q.isAbandonedReply(send) {
+			continue
+		}
+		wait := first(q.between(0, send.index),
+			func(s step) bool { return s.Channel == send.Channel && s.Task != send.Task })
+		resume := first(q.after(wait), step.isResume)
+		if resume.exists() && resume.index < send.index && wait.opName() == "select" {
+			return finding{step: resume, heading: contract.Say(
+				"%s stopped waiting here, so nobody receives what %s:%d sends",
+				resume.node(), send.File, send.Line)}.brief()
+		}
+	}
+	return finding{}
+}

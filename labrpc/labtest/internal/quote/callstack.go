@@ -3,6 +3,7 @@ package quote
 import (
 	"iter"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
@@ -139,4 +140,28 @@ func (j *journal) enclosingStep(entry step) step {
 		return site
 	}
 	return j.closureCreation(entry)
+}
+
+// whereItIs returns a finding for the last step of a goroutine, with the calls that led there.
+func (j *journal) whereItIs(last step, heading contract.Message) finding {
+	f := finding{step: last, heading: heading}
+	j.addCallers(&f)
+	return f
+}
+
+// addCallers adds the innermost and the outermost call on the way to the headline of f.
+func (j *journal) addCallers(f *finding) {
+	const deepest = 16
+	var sites []step
+	for site := range j.callers(f.step) {
+		if site.Task != f.Task || len(sites) == deepest {
+			break
+		}
+		sites = append(sites, site)
+	}
+	if len(sites) > 0 {
+		for _, site := range []step{sites[0], sites[len(sites)-1]} {
+			f.related = append(f.related, leaf(site, rootDistance, contract.Say("led there")))
+		}
+	}
 }

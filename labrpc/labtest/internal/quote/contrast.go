@@ -130,10 +130,10 @@ func (j *journal) contrastWait(wait step) finding {
 		if !bad.exists() {
 			continue
 		}
-		if count[branchOf(bad)]++; count[branchOf(bad)] == 1 {
-			partings = append(partings,
-				dep{step: bad, pinned: true, remark: describeTwin(good)})
+		if count[branchOf(bad)] == 0 {
+			partings = append(partings, dep{step: bad, pinned: true, remark: describeTwin(good)})
 		}
+		count[branchOf(bad)]++
 	}
 	if partings == nil {
 		return finding{}
@@ -178,48 +178,4 @@ func (j *journal) wakerOfTwin(wait step) step {
 		}
 	}
 	return step{}
-}
-
-// abandonedSend returns a finding for a select that has given up on a channel before the only send
-// on it, which has been blocked ever since.
-func (q *quoter) abandonedSend() finding {
-	for _, send := range q.finalSteps {
-		isBlocked := send.isWait() && send.isChannelSend() && q.At-send.At >= stuckThreshold
-		if !isBlocked || len(q.channelSends[send.Channel]) > 1 || q.isAbandonedReply(send) {
-			continue
-		}
-		wait := first(q.between(0, send.index),
-			func(s step) bool { return s.Channel == send.Channel && s.Task != send.Task })
-		resume := first(q.after(wait), step.isResume)
-		if resume.exists() && resume.index < send.index && wait.opName() == "select" {
-			return finding{step: resume, heading: contract.Say(
-				"%s stopped waiting here, so nobody receives what %s:%d sends",
-				resume.node(), send.File, send.Line)}.brief()
-		}
-	}
-	return finding{}
-}
-
-// whereItIs returns a finding for the last step of a goroutine, with the calls that led there.
-func (j *journal) whereItIs(last step, heading contract.Message) finding {
-	f := finding{step: last, heading: heading}
-	j.addCallers(&f)
-	return f
-}
-
-// addCallers adds the innermost and the outermost call on the way to the headline of f.
-func (j *journal) addCallers(f *finding) {
-	const deepest = 16
-	var sites []step
-	for site := range j.callers(f.step) {
-		if site.Task != f.Task || len(sites) == deepest {
-			break
-		}
-		sites = append(sites, site)
-	}
-	if len(sites) > 0 {
-		for _, site := range []step{sites[0], sites[len(sites)-1]} {
-			f.related = append(f.related, leaf(site, rootDistance, contract.Say("led there")))
-		}
-	}
 }

@@ -113,9 +113,10 @@ func (j *journal) stepsIn(span Span) (steps []step) {
 	for s := range j.between(from, to) {
 		isByGoroutine := span.Goroutine == 0 || int(s.Task) == span.Goroutine || s.At == span.To
 		if s.node() == span.Node && isByGoroutine {
-			if steps = append(steps, s); len(steps) == mostSteps {
-				break
-			}
+			steps = append(steps, s)
+		}
+		if len(steps) == mostSteps {
+			break
 		}
 	}
 	slices.Reverse(steps)

@@ -68,7 +68,7 @@ func (q *quoter) quoteStuckClient() {
 // request has been under way for a while. It prefers the first waiter, if that is a client.
 func (q *quoter) silentCall(waiters []waiter) finding {
 	var op *stalls.Operation
-	if len(waiters) > 0 && waiters[0].op != nil {
+	if len(waiters) > 0 {
 		op = waiters[0].op
 	}
 	for _, last := range q.finalSteps {

@@ -31,7 +31,9 @@ func (q *quoter) quoteTwin() {
 	if c == nil || !c.handler.exists() || !fault.IsClient(c.From) || c.caller.Op == nil {
 		return
 	}
-	q.findRoles()
+	if !q.analyzesService { // An earlier rule has usually found the roles.
+		q.findRoles()
+	}
 	q.quoteFinding(q.newBranchOf(c).brief(), 1)
 
 	if !a.result.isReturn() {
@@ -49,12 +51,12 @@ func (q *quoter) quoteTwin() {
 // newBranchOf returns a finding for the first condition of a call's handler that went the other
 // way for the latest operations that were answered before it.
 func (j *journal) newBranchOf(c *call) finding {
-	const mostTwins = 16 // of each method
+	const twinsPerMethod = 16
 	var twins []step
 	count := map[string]int{}
 	for _, other := range slices.Backward(j.requests) {
 		isEarlier := other.handler.exists() && other.repliedIndex < c.deliveredIndex
-		if isEarlier && fault.IsClient(other.From) && count[other.Method] < mostTwins &&
+		if isEarlier && fault.IsClient(other.From) && count[other.Method] < twinsPerMethod &&
 			j.isFinalTry(other) {
 			twins = append(j.stepsOfHandler(other), twins...)
 			count[other.Method]++

@@ -21,7 +21,9 @@ type taskJournal struct {
 	indexedAt time.Duration // when indices was last extended
 	operation *Operation    // the client operation in progress, or nil
 
-	values map[*Note]*Values // of the lines that the goroutine is evaluating
+	// values collects the operands of each line that the goroutine is evaluating, until the line
+	// is recorded as a step.
+	values map[*Note]*Values
 
 	crashedInSave bool // whether the process crashed during a disk write of this goroutine
 	crashedAt     time.Duration

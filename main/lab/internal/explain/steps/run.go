@@ -50,10 +50,11 @@ type Memory struct {
 // Record returns what the next run needs to know about the steps.
 func (p *Progress) Record() lastrun.Steps {
 	record := lastrun.Steps{Position: len(p.steps)}
+	next := p.nextStep()
 	for i, s := range p.steps {
 		if s.state == passed || s.state == passedBefore {
 			record.Green = append(record.Green, i)
-		} else if s == p.nextStep() {
+		} else if s == next {
 			record.Position = i
 		}
 	}
@@ -135,6 +136,11 @@ type planRunner struct {
 	tallies []*runner.Tally       // the same, in the order in which they ran
 }
 
+// belongsTo reports whether job is one of the jobs of s.
+func (r *planRunner) belongsTo(s *step, job runner.Job) bool {
+	return r.inAssignment(job) && s.needsJob(job)
+}
+
 // resume runs what is most likely to fail: the seeds that last failed in the step at position, and
 // then that step. If all steps were green, an edit may have broken any of them, so it runs one
 // seed of each scenario.
@@ -165,7 +171,7 @@ func (r *planRunner) trySeeds(ctx context.Context, s *step, seedOf func(runner.J
 	singleSeeds := slices.Clone(r.plan)
 	var indices []int
 	for i, job := range r.plan {
-		if r.inAssignment(job) && s.needsJob(job) && job.PriorResults == nil && seedOf(job) > 0 {
+		if r.belongsTo(s, job) && job.PriorResults == nil && seedOf(job) > 0 {
 			singleSeeds[i].FirstSeed, singleSeeds[i].Seeds = seedOf(job), 1
 			indices = append(indices, i)
 		}
@@ -194,8 +200,7 @@ func (r *planRunner) trySeeds(ctx context.Context, s *step, seedOf func(runner.J
 // runStep runs the step at index, and sets its state.
 func (r *planRunner) runStep(ctx context.Context, index int) (err error) {
 	s := r.progress.steps[index]
-	s.tallies, err = r.run(ctx,
-		func(job runner.Job) bool { return r.inAssignment(job) && s.needsJob(job) })
+	s.tallies, err = r.run(ctx, func(job runner.Job) bool { return r.belongsTo(s, job) })
 	s.state = r.progress.evaluateStep(index, s.tallies)
 	return err
 }

@@ -23,7 +23,7 @@ type state int
 const (
 	notRun        state = iota // the step's tests have not run to the end
 	passed                     // every test passed all of its seeds
-	passedBefore               // it was green in an earlier run, and has not run again
+	passedBefore               // the step passed in an earlier run, and has not run in this one
 	failed                     // a test failed
 	unimplemented              // a test needs a feature that the learner has not written yet
 	inconclusive               // no test failed, but the tests could not exercise the code
