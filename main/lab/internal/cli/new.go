@@ -179,8 +179,8 @@ func (c *newModuleCommand) printCurriculum() {
   7  shardkv1  a sharded store
   8  pow       a proof-of-work ledger
 
-Take these, unless your course has the API of 2022: then raft, kvraft, shardctrler
-and shardkv replace 2 to 7.
+Take these, unless your course has the API of 2021 to 2024: then raft, kvraft,
+shardctrler and shardkv replace 2 to 7.
 For a protocol of your own: protocol. For a replicated service of your own: service.`))
 
 	example := "lab new raft1 ../myraft"
