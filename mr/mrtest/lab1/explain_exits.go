@@ -21,7 +21,7 @@ func (j *job) newExitClue(p *system.Process) clue {
 		exit.Step = step
 	}
 	if status != 0 {
-		exit.isInTimeline = true // as the end of the process
+		exit.isInTimeline = j.isWorker(p) // added by [job.recordWorkerExit]
 		exit.quote = func(q *quoter) {
 			q.quoteStep(exit)
 			q.quoteRequest(q.rpcs.taskRequest(p, exit.At, ""))
