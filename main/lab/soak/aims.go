@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"slices"
 	"time"
 
 	"6.824/labrpc/labtest/fault"
@@ -22,6 +23,11 @@ func readAimWords(ctx context.Context, binary testbin.Binary, scenario testbin.S
 	if err != nil {
 		return aimWords{}, err
 	}
+	return parseAimWords(help)
+}
+
+// parseAimWords finds the words in the output of -lab.inject=help.
+func parseAimWords(help string) (aimWords, error) {
 	section := func(heading string) (words []string) {
 		// A row of a table has a word, and its description after several spaces.
 		table := regexp.MustCompile(heading + `.*\n(  \S+  .*\n)+`).Find([]byte(help + "\n"))
@@ -46,6 +52,10 @@ func (w aimWords) draw(r *rand.Rand, unit time.Duration) string {
 	effect, role := pick(w.effects), pick(w.roles)
 	if role == fault.RoleClient { // It takes only faults of the network.
 		effect = pick([]string{"isolate", "hold", "drop", "delay"})
+	}
+	if effect == "cut" { // It separates servers from each other.
+		isClient := func(role string) bool { return role == fault.RoleClient }
+		role += "+" + pick(slices.DeleteFunc(slices.Clone(w.roles), isClient))
 	}
 	start := someTime()
 	if w.events != nil && r.IntN(2) == 0 {

@@ -145,7 +145,7 @@ var long = inParts([]step{
 	module("kv", 130, "main/kv", "labrpc/tcp", "main/internal/kvhost"),
 	driver("versus", 140, "main/kv"),
 	command("torture", 70, "make torture", "main/kv", "main/pow", "main/internal/torture"),
-	module("foreign-libraries", 500, "main/foreign", "raft/rafttest").split("^TestRaft$"),
+	module("foreign-libraries", 500, "main/foreign", "raft/rafttest").split(`^TestRaft\b`),
 	module("foreign-dragonboat", 350, "main/foreign", "raft/rafttest"),
 	module("beam", 600, "main/mrbeam", "mr/apps").split("^Test[A-J]"),
 	command("peers", 40, "cd main/peers && go test -race . && "+

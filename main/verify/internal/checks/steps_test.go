@@ -123,6 +123,14 @@ func TestStepsHaveTheirOwnNamesAndInputsThatExist(t *testing.T) {
 	}
 }
 
+func TestPatternsOfPartsHaveNoDollarSign(t *testing.T) {
+	for _, s := range long {
+		for _, pattern := range s.parts {
+			assert.NotContains(t, pattern, "$", "make would expand it in %s", s.name)
+		}
+	}
+}
+
 func TestEachLongStepFitsBesideTheGate(t *testing.T) {
 	spare := defaultBudget
 	for _, s := range gate {
