@@ -26,7 +26,7 @@ func stalls() []scenario {
 		Setup: setup{MaxRaftState: 1000, Groups: 2},
 		Run:   func(st *Store) { reconfigure(st, st.admin) },
 	}, {
-		Name: "TestDataRaces5C", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
+		Name: "TestDataRaces5C", Seeds: 4, Stalls: sim.FreeRun, Run: withLateRival,
 		Doc:   "goroutines run freely while rival controllers move shards",
 		Parts: aboutRivals, Setup: setup{Groups: 2},
 	}}
@@ -34,6 +34,14 @@ func stalls() []scenario {
 
 // stalled adds two rival controllers to the clients.
 func stalled(st *Store) { reconfigure(st, st.Controller(), st.Controller()) }
+
+// withLateRival is [stalled] with a third rival, whose changes are often out of date. Without
+// stalls, that hardly happens to the others.
+func withLateRival(st *Store) {
+	late := st.Controller()
+	late.lag = time.Second
+	reconfigure(st, st.Controller(), st.Controller(), late)
+}
 
 // reconfigure has controllers move shards while clients compete for keys.
 func reconfigure(st *Store, rivals ...*Controller) {
