@@ -174,8 +174,12 @@ func deposedLeaderAnswers(c *Cluster) {
 		leads := true
 		var before []openCall
 		c.Eventually(c.patience(), func() bool {
-			_, leads = c.Raft(leader).GetState()
-			if leads {
+			rf := c.Raft(leader)
+			if rf == nil { // An added fault has crashed it, so it owes no answers.
+				before = nil
+				return true
+			}
+			if _, leads = rf.GetState(); leads {
 				before = waiting(leader)
 			}
 			return !leads

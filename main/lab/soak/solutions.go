@@ -89,7 +89,7 @@ func (s solution) build(ctx context.Context, stalls bool) (testbin.Binary, error
 	warn := func(reason error) { warning = reason }
 	err := s.ws.ToolOf(s.Suite).BuildTest(ctx, s.ImportPath, binary.Path, gotool.BuildOptions{
 		Seeded: stalls, Instrumented: stalls, StallReferences: stalls,
-		OnRuntimeFallback: warn, OnInstrumentFailure: warn})
+		OnRuntimeFallback: warn})
 	return binary, errors.Join(err, warning)
 }
 

@@ -8,7 +8,7 @@ import (
 
 // Interrupt runs call and other, which both lock mu, and waits for them. Most likely, other gets
 // mu as soon as call unlocks it for the first time. A test must accept any other order, too.
-func Interrupt(mu *sync.Mutex, call, other func()) {
+func Interrupt(mu sync.Locker, call, other func()) {
 	var both sync.WaitGroup
 	defer both.Wait()
 	mu.Lock()

@@ -16,7 +16,7 @@ import (
 )
 
 // plan decides which seeds to run, and opens the result file. It returns an error if no scenario
-// can run because tests, labs or features are missing.
+// can run.
 func (r *runCommand) plan(ctx context.Context) error {
 	if err := r.configureBinaries(); err != nil {
 		return err
@@ -31,10 +31,8 @@ func (r *runCommand) plan(ctx context.Context) error {
 		if missing := report.MissingTests(skipped); len(missing) > 0 {
 			return errors.New(report.DescribeMissingTests(missing).String())
 		}
-		if r.describeUntested() != nil {
-			reasons := report.SummarizeSkips(r.allSkipped())
-			return errors.New("no verdict: skipped " + strings.Join(reasons, "; "))
-		}
+		reasons := report.SummarizeSkips(r.allSkipped())
+		return errors.New("no verdict: skipped " + strings.Join(reasons, "; "))
 	}
 
 	shard, err := r.openShard(ctx, jobs)

@@ -124,6 +124,12 @@ func TestGradeSaysThatThereWereNoStalls(t *testing.T) {
 	require.Contains(t, r.Note, "runs without stalls")
 }
 
+func TestOnlySkippedScenariosGiveNoVerdict(t *testing.T) {
+	tier.Long(t, buildsCode)
+	_, errOut := onCode(t, command.CannotRun, "", "run", "shardctrler/Stalls")
+	require.Contains(t, errOut, "no verdict: skipped TestStalls")
+}
+
 func TestOwnTestsStallOnRequest(t *testing.T) {
 	tier.Long(t, buildsCode)
 	dir := repository(t, "2022", "")

@@ -24,7 +24,7 @@ type BuildOptions struct {
 	// goroutines; see package instrument. If that is impossible, the code is built unchanged.
 	Instrumented bool
 	// StallReferences, if true, extends the instrumentation to this library's reference
-	// implementations.
+	// implementations. The build then fails if the instrumentation does.
 	StallReferences bool
 	// OnInstrumentFailure, if not nil, is called with the reason why the code could not be
 	// instrumented.

@@ -61,6 +61,9 @@ func (t Tool) buildUninstrumented(ctx context.Context, pkg, out string, opt Buil
 	if err := t.buildWithRuntime(ctx, pkg, out, opt); err != nil {
 		return err
 	}
+	if opt.StallReferences {
+		return fmt.Errorf("%s can't be built with stalls: %w", pkg, reason)
+	}
 	if opt.OnInstrumentFailure != nil {
 		opt.OnInstrumentFailure(reason)
 	}
