@@ -43,6 +43,7 @@ func init() {
 	add("TestUniqueIDs", uniqueIDs, "unique IDs cost no client its session")
 	add("TestRemovedServers", removedServers, "removed servers that stay up strand no client")
 	add("TestRemovedReader", removedReader, "a removed server releases the reads that wait at it")
+	add("TestAbandonedNewcomer", abandonedNewcomer, "a server that fails to join ends its reads")
 }
 
 func TestRecreatedCluster(t *testing.T)     { suite.Test(t) }
@@ -56,6 +57,7 @@ func TestClerkLosesSession(t *testing.T)    { suite.Test(t) }
 func TestUniqueIDs(t *testing.T)            { suite.Test(t) }
 func TestRemovedServers(t *testing.T)       { suite.Test(t) }
 func TestRemovedReader(t *testing.T)        { suite.Test(t) }
+func TestAbandonedNewcomer(t *testing.T)    { suite.Test(t) }
 
 // site is a store whose disks and settings are in the scenario's hands.
 type site struct {
@@ -330,4 +332,34 @@ func removedReader(w *sim.World) {
 	require.True(w, w.Eventually(time.Second, ended), "the read still waits")
 	require.Equal(w, service.WrongLeader, reply.Refusal)
 	w.Sleep(5 * time.Second)
+}
+
+// A new server hears the leader once, and forwards a read to it. It never gets the log, so its
+// addition is undone, without a new term and without its knowledge.
+func abandonedNewcomer(w *sim.World) {
+	s := newSite(w, "kv", 3, 4, func(c *rsm.Config) { c.Raft.ForwardReads = true })
+	s.append(s.client(), "a")
+	leader, newcomer := s.kv[s.Leader(time.Minute)], s.Servers[3]
+	s.Start(3)
+	var heard atomic.Bool
+	w.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
+		return labrpc.Verdict{Drop: m.To == newcomer && m.Method == "Raft.AppendEntries" &&
+			heard.Swap(true)}
+	})
+	var err error
+	changed := w.Go("operator", func(*sim.Actor) {
+		err = leader.Change(soon(), raft.Members{Voters: []int{0, 1, 2, 3}})
+	})
+	require.True(w, w.Eventually(time.Second, heard.Load), "the leader sends nothing")
+	w.Sleep(10 * time.Millisecond)
+
+	var reply service.ResultReply[store.Result]
+	ended := w.Go("client/1", func(a *sim.Actor) {
+		a.Dial(newcomer).Call("KVServer.Read", &service.ReadArgs[store.Op]{}, &reply)
+	})
+	require.False(w, w.Eventually(50*time.Millisecond, ended), "the read does not wait")
+	require.True(w, w.Eventually(time.Minute, changed))
+	require.Error(w, err)
+	require.True(w, w.Eventually(time.Second, ended), "the read still waits")
+	require.Equal(w, service.WrongLeader, reply.Refusal)
 }
