@@ -174,12 +174,8 @@ func deposedLeaderAnswers(c *Cluster) {
 		leads := true
 		var before []openCall
 		c.Eventually(c.patience(), func() bool {
-			rf := c.Raft(leader)
-			if rf == nil { // An added fault has crashed it, so it owes no answers.
-				before = nil
-				return true
-			}
-			if _, leads = rf.GetState(); leads {
+			_, leads = c.Raft(leader).GetState()
+			if leads {
 				before = waiting(leader)
 			}
 			return !leads

@@ -156,6 +156,19 @@ func TestOnlyAPanicOfTheScenarioItselfIsSetAside(t *testing.T) {
 	}
 }
 
+func TestAPanicOfAFixturesScenarioIsSetAside(t *testing.T) {
+	res := withFaults(t, "drop=100%", func(w *sim.World, ask func() int) {
+		fixture := Fixture[int, int]{Start: func(*sim.World, int) int { return ask() }}
+		fixture.run(w, Spec[int, int]{Run: func(answer int) {
+			if answer == 0 {
+				panic("the server is down")
+			}
+		}})
+	}).run(false)
+	require.True(t, res.OK)
+	require.NotEmpty(t, res.Untried)
+}
+
 func TestAddedFaultsHideNoFailure(t *testing.T) {
 	res := withFaults(t, "delay=1ms", func(w *sim.World, ask func() int) {
 		ask()

@@ -48,9 +48,11 @@ func isPanicOfSuite() bool {
 	lines := strings.Split(string(debug.Stack()), "\n")
 	for i := range len(lines) - 1 {
 		f, ok := traceback.Parse(lines[i], lines[i+1])
-		// This package is on every such stack. A panic in the rest of the harness is not excused.
-		isBelowSim := f.Owner() == traceback.Harness &&
-			!strings.Contains(f.Function, "labtest/sim.")
+		// This package and labtest call the scenario, so they are on its stack. A panic in the rest
+		// of the harness is not excused.
+		callsScenario := strings.Contains(f.Function, "labtest/sim.") ||
+			strings.Contains(f.Function, "labrpc/labtest.")
+		isBelowSim := f.Owner() == traceback.Harness && !callsScenario
 		if ok && (f.Owner() == traceback.Code || isBelowSim) {
 			return false
 		}
